@@ -7,6 +7,11 @@
 //! Two builds of one crate. `ssr` is linked into the server and holds everything. `islands` is the
 //! wasm, which holds the islands, the server functions they call, and nothing of the pages.
 
+#[macro_use(t)]
+extern crate words;
+
+words::track!();
+
 pub mod components;
 pub mod form;
 pub mod islands;

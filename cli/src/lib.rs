@@ -3,6 +3,11 @@
 //! Commands write to the streams that they are given, so that a test can run them in process; the
 //! command itself gives them its own, which show colours on a terminal only.
 
+#[macro_use(t)]
+extern crate words;
+
+words::track!();
+
 mod audit;
 mod break_glass;
 mod ci;

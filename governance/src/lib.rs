@@ -49,6 +49,11 @@
 //! - A claim is taken once; nothing leads from executing back to approved.
 //! - An [`Outcome`] cannot be built without an event.
 
+#[macro_use(t)]
+extern crate words;
+
+words::track!();
+
 pub mod action;
 mod actor;
 pub mod analysis;

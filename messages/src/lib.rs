@@ -11,6 +11,11 @@
 //! | [`brief`] | the few words that emails and chat messages have of a request or a break-glass session |
 //! | [`webhooks`] | the JSON in which webhooks and their deliveries are set up and shown |
 
+#[macro_use(t)]
+extern crate words;
+
+words::track!();
+
 mod back_off;
 pub mod brief;
 pub mod mail;

@@ -1,5 +1,10 @@
 //! The Countersign process, as a library so that tests can drive its router without a network.
 
+#[macro_use(t)]
+extern crate words;
+
+words::track!();
+
 pub mod auth;
 pub mod body;
 pub mod commands;

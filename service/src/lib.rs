@@ -30,6 +30,11 @@
 //! Every verb takes the [`System`] (database, clock, ids) and, but for the first few, the
 //! [`Caller`] on whose behalf it acts.
 
+#[macro_use(t)]
+extern crate words;
+
+words::track!();
+
 pub mod access;
 pub mod accounts;
 pub mod actions;

@@ -1,0 +1,49 @@
+//! The files of texts of the crate that is being compiled.
+
+use crate::text::{Entry, entries};
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
+use std::time::SystemTime;
+
+/// Each file is read once. An editor's language server outlives changes, so the time of the last one counts, too.
+static READ: Mutex<BTreeMap<PathBuf, Area>> = Mutex::new(BTreeMap::new());
+
+struct Area {
+    modified: SystemTime,
+    entries: BTreeMap<String, Entry>,
+}
+
+pub fn entry(area: &str, key: &str) -> Result<Entry, String> {
+    let name = format!("words/{area}.toml");
+    let path = folder()?.join(area).with_extension("toml");
+    let unreadable = |error| format!("{name} can't be read: {error}");
+    let modified = fs::metadata(&path).and_then(|file| file.modified()).map_err(unreadable)?;
+    let mut read = READ.lock().unwrap_or_else(PoisonError::into_inner);
+    if read.get(&path).is_none_or(|area| area.modified != modified) {
+        let entries =
+            entries(&fs::read_to_string(&path).map_err(unreadable)?).map_err(|why| format!("{name}: {why}"))?;
+        read.insert(path.clone(), Area { modified, entries });
+    }
+    read[&path].entries.get(key).cloned().ok_or_else(|| format!("{name} has no text {key}"))
+}
+
+/// The paths of all of them.
+pub fn files() -> Result<Vec<String>, String> {
+    let unreadable = |error| format!("the folder words can't be read: {error}");
+    let mut files = Vec::new();
+    for file in fs::read_dir(folder()?).map_err(unreadable)? {
+        let path = file.map_err(unreadable)?.path();
+        if path.extension().is_some_and(|extension| extension == "toml") {
+            files.push(path.to_string_lossy().into_owned());
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+fn folder() -> Result<PathBuf, String> {
+    let package = std::env::var_os("CARGO_MANIFEST_DIR").ok_or("CARGO_MANIFEST_DIR isn't set. Compile with cargo")?;
+    Ok(PathBuf::from(package).join("words"))
+}

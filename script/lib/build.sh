@@ -1,7 +1,7 @@
 # Builds the site and its server. Sourced after common.sh and tools.sh.
 
 # What a release is made of.
-SOURCES=(.cargo CHANGELOG.md Cargo.lock Cargo.toml app docs frontend governance messages migration package-lock.json public rust-toolchain.toml server service style)
+SOURCES=(.cargo CHANGELOG.md Cargo.lock Cargo.toml app docs frontend governance messages migration package-lock.json public rust-toolchain.toml server service style words)
 
 # npm_packages FOLDER COMMAND: installs by the lock file, and only when that has changed.
 npm_packages() {

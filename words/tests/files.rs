@@ -1,0 +1,127 @@
+//! What holds for the texts of every crate.
+
+use crate::text::{Entry, Part, entries};
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+const CRATES: [&str; 6] = ["app", "cli", "governance", "messages", "server", "service"];
+
+/// Words that the product doesn't use, and what it says instead.
+const AVOIDED: [(&str, &str); 7] = [
+    ("somebody", "someone"),
+    ("nobody", "no one"),
+    ("anybody", "anyone"),
+    ("everybody", "everyone"),
+    ("whoever", "the person's role"),
+    ("cannot", "can't"),
+    ("may", "can or must"),
+];
+
+/// Attributes whose values people read.
+const READ: [&str; 10] =
+    ["label", "title", "hint", "text", "description", "term", "legend", "caption", "summary", "blank"];
+
+#[test]
+fn every_text_is_used() {
+    for name in CRATES {
+        let mut used = BTreeSet::new();
+        for (_, code) in sources(name) {
+            each_call(code, &mut |called, input| {
+                if called == "t" || called == "rich" {
+                    used.insert(input.into_iter().take(3).map(|token| token.to_string()).collect::<String>());
+                }
+            });
+        }
+        let unused: Vec<_> = texts(name).into_keys().filter(|key| !used.contains(key)).collect();
+        assert!(unused.is_empty(), "remove these from {name}/words: {unused:?}");
+    }
+}
+
+#[test]
+fn texts_use_everyday_words() {
+    let mut found = Vec::new();
+    for (key, entry) in CRATES.into_iter().flat_map(texts) {
+        let parts = match entry {
+            Entry::Plain(text) => text.parts,
+            Entry::Counted { one, other } => [one.parts, other.parts].concat(),
+        };
+        for part in parts {
+            let Part::Words(words) = part else { continue };
+            for word in words.to_lowercase().split(|letter: char| !letter.is_alphabetic()) {
+                let avoided = AVOIDED.iter().filter(|(avoided, _)| *avoided == word);
+                found.extend(avoided.map(|(_, better)| format!("{key}: say {better}, not {word}")));
+            }
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn markup_has_no_words_of_its_own() {
+    let mut found = Vec::new();
+    for (path, code) in sources("app") {
+        each_call(code, &mut |called, input| {
+            if called == "view" {
+                found.extend(words_in_markup(input).map(|words| format!("{}: {words}", path.display())));
+            }
+        });
+    }
+    assert!(found.is_empty(), "move these to app/words: {found:#?}");
+}
+
+/// The literals that start with a capitalized word, among children and attributes that people read.
+fn words_in_markup(markup: TokenStream) -> impl Iterator<Item = String> {
+    let tokens: Vec<String> = markup.into_iter().map(|token| token.to_string()).collect();
+    let is_words = |literal: &str| {
+        matches!(literal.as_bytes(), [b'"', b'A'..=b'Z', b'a'..=b'z', ..]) && literal != "\"Countersign\""
+    };
+    let found = tokens.windows(3).filter_map(|three| {
+        let is_read = three[1] != "=" || READ.contains(&three[0].as_str());
+        (is_read && is_words(&three[2])).then(|| three[2].clone())
+    });
+    found.collect::<Vec<_>>().into_iter()
+}
+
+/// The texts of a crate, by `area.key`.
+fn texts(name: &str) -> BTreeMap<String, Entry> {
+    let of_area = |path: PathBuf| {
+        let area = path.file_stem().expect("a name").to_string_lossy().into_owned();
+        let entries = entries(&fs::read_to_string(&path).expect("a text file")).expect("valid texts");
+        entries.into_iter().map(move |(key, entry)| (format!("{area}.{key}"), entry))
+    };
+    files(&root().join(name).join("words")).into_iter().flat_map(of_area).collect()
+}
+
+fn sources(name: &str) -> impl Iterator<Item = (PathBuf, TokenStream)> {
+    let rust = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "rs");
+    files(&root().join(name).join("src")).into_iter().filter(rust).map(|path| {
+        let code = fs::read_to_string(&path).expect("a text file").parse().expect("Rust");
+        (path, code)
+    })
+}
+
+/// Gives the name and the input of each call of a macro, at any depth.
+fn each_call(code: TokenStream, found: &mut impl FnMut(&str, TokenStream)) {
+    let tokens: Vec<TokenTree> = code.into_iter().collect();
+    for (at, token) in tokens.iter().enumerate() {
+        let TokenTree::Group(group) = token else { continue };
+        if let [.., TokenTree::Ident(name), TokenTree::Punct(bang)] = &tokens[..at]
+            && bang.as_char() == '!'
+            && group.delimiter() != Delimiter::Bracket
+        {
+            found(&name.to_string(), group.stream());
+        }
+        each_call(group.stream(), found);
+    }
+}
+
+fn files(folder: &Path) -> Vec<PathBuf> {
+    let paths = fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path());
+    paths.flat_map(|path| if path.is_dir() { files(&path) } else { vec![path] }).collect()
+}
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
+}

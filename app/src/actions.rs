@@ -20,7 +20,7 @@ pub fn name(action: Action) -> String {
 /// Some of the actions to choose from, by group, each with its risk.
 pub fn choices(wanted: impl Fn(&Definition) -> bool) -> Vec<Choice> {
     let choice = |definition: &Definition| {
-        let label = format!("{} ({} risk)", definition.name, definition.risk.word());
+        let label = t!(own_actions.choice, name = definition.name, risk = definition.risk.word());
         Choice::new(definition.action.key(), label).group(group(definition))
     };
     known().all().filter(|definition| wanted(definition)).map(choice).collect()
@@ -29,21 +29,21 @@ pub fn choices(wanted: impl Fn(&Definition) -> bool) -> Vec<Choice> {
 /// The heading under which an action is offered.
 pub fn group(definition: &Definition) -> &'static str {
     match definition.category() {
-        Category::Project => "Project actions",
-        Category::Cluster => "Cluster actions",
-        Category::Security => "Security actions",
-        Category::Custom => "Your actions",
+        Category::Project => t!(own_actions.project_actions),
+        Category::Cluster => t!(own_actions.cluster_actions),
+        Category::Security => t!(own_actions.security_actions),
+        Category::Custom => t!(own_actions.your_actions),
     }
 }
 
 /// The kinds of target that an action can have: "an environment", "the organization, a project or an environment".
 pub fn targets_in_words(targets: &[Scope]) -> String {
     if *targets == [Scope::Cluster] {
-        return "a cluster, or an environment on one".to_owned();
+        return t!(own_actions.a_cluster_or_its_environment).to_owned();
     }
     let words: Vec<&str> = targets.iter().map(|target| kind_in_words(*target)).collect();
     match words.as_slice() {
-        [first @ .., last] if !first.is_empty() => format!("{} or {last}", first.join(", ")),
+        [first @ .., last] if !first.is_empty() => t!(own_actions.one_of_targets, others = first.join(", "), last),
         words => words.concat(),
     }
 }
@@ -51,10 +51,10 @@ pub fn targets_in_words(targets: &[Scope]) -> String {
 /// The same for a column: "Environment", "Project, cluster", "Any".
 pub fn targets_listed(targets: &[Scope]) -> String {
     if *targets == [Scope::Cluster] {
-        return "Cluster or its environments".to_owned();
+        return t!(own_actions.cluster_or_its_environments).to_owned();
     }
     if targets.len() == Scope::ALL.len() {
-        return "Any".to_owned();
+        return t!(own_actions.any_target).to_owned();
     }
     let words: Vec<&str> = targets.iter().map(|target| target.word()).collect();
     capital(&words.join(", "))
@@ -62,10 +62,10 @@ pub fn targets_listed(targets: &[Scope]) -> String {
 
 fn kind_in_words(target: Scope) -> &'static str {
     match target {
-        Scope::Organization => "the organization",
-        Scope::Project => "a project",
-        Scope::Cluster => "a cluster",
-        Scope::Environment => "an environment",
+        Scope::Organization => t!(own_actions.the_organization),
+        Scope::Project => t!(own_actions.a_project),
+        Scope::Cluster => t!(own_actions.a_cluster),
+        Scope::Environment => t!(own_actions.an_environment),
     }
 }
 
@@ -75,7 +75,7 @@ pub fn example_target(targets: &[Scope]) -> &'static str {
         Some(Scope::Environment) => "api / production",
         Some(Scope::Cluster) => "eu-1",
         Some(Scope::Project) => "api",
-        Some(Scope::Organization) | None => "the organization",
+        Some(Scope::Organization) | None => t!(own_actions.the_organization),
     }
 }
 

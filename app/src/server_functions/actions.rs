@@ -57,12 +57,12 @@ impl ActionForm {
         let schema = if schema.is_empty() { Ok(None) } else { serde_json::from_str(schema).map(Some) };
         let mut refused = Refused::invalid();
         if self.targets.is_empty() {
-            refused = refused.field("targets", "Choose at least one.");
+            refused = refused.field("targets", t!(own_actions.targets_missing));
         }
         match schema {
             Ok(payload_schema) if refused.errors.is_empty() => Ok(ActionBody { payload_schema, ..self.body() }),
             Ok(_) => Err(refused),
-            Err(error) => Err(refused.field("payloadSchema", format!("Is not JSON: {error}."))),
+            Err(error) => Err(refused.field("payloadSchema", t!(own_actions.schema_not_json, error))),
         }
     }
 }
@@ -74,7 +74,7 @@ impl ActionForm {
 #[server(endpoint = "actions/create")]
 pub async fn create_action(#[server(flatten)] action: ActionForm) -> Result<(), Refused> {
     let action = actions::create(&system()?, &caller().await?, &action.whole()?).await?;
-    form::done(&page_of(action.key), &format!("The action {} was created.", action.name));
+    form::done(&page_of(action.key), &t!(own_actions.created, name = action.name));
     Ok(())
 }
 
@@ -88,8 +88,9 @@ pub async fn switch_on_action(key: String) -> Result<(), Refused> {
     let (system, caller) = (system()?, caller().await?);
     let action = actions::create(&system, &caller, &ActionBody::from(&ready)).await?;
     let open = actions::protecting(&system, &caller, action.key).await?.is_empty();
-    let next = if open { " Create a policy to require approval for it." } else { "" };
-    form::done("/settings/actions", &format!("{} is on.{next}", action.name));
+    let name = &action.name;
+    let notice = if open { t!(own_actions.switched_on_unprotected, name) } else { t!(own_actions.switched_on, name) };
+    form::done("/settings/actions", &notice);
     Ok(())
 }
 
@@ -101,7 +102,7 @@ pub async fn switch_on_action(key: String) -> Result<(), Refused> {
 pub async fn update_action(#[server(flatten)] action: ActionForm) -> Result<(), Refused> {
     let key = own(&action.key)?;
     let action = actions::change(&system()?, &caller().await?, key, &action.whole()?).await?;
-    form::done(&page_of(action.key), &format!("The action {} was saved.", action.name));
+    form::done(&page_of(action.key), &t!(own_actions.saved, name = action.name));
     Ok(())
 }
 
@@ -112,7 +113,7 @@ pub async fn update_action(#[server(flatten)] action: ActionForm) -> Result<(), 
 #[server(endpoint = "actions/archive")]
 pub async fn archive_action(id: String) -> Result<(), Refused> {
     let action = actions::archive(&system()?, &caller().await?, own(&id)?).await?;
-    form::done(&page_of(action.key), &format!("The action {} was archived.", action.name));
+    form::done(&page_of(action.key), &t!(own_actions.was_archived, name = action.name));
     Ok(())
 }
 
@@ -123,7 +124,7 @@ pub async fn archive_action(id: String) -> Result<(), Refused> {
 #[server(endpoint = "actions/restore")]
 pub async fn restore_action(id: String) -> Result<(), Refused> {
     let action = actions::restore(&system()?, &caller().await?, own(&id)?).await?;
-    form::done(&page_of(action.key), &format!("The action {} was restored.", action.name));
+    form::done(&page_of(action.key), &t!(own_actions.restored, name = action.name));
     Ok(())
 }
 

@@ -26,7 +26,7 @@ pub async fn create_cluster(
     let body = body(name, slug, environment, &labels, &aliases);
     let key = Idempotency::of_form(&once, "clusters", &body)?;
     let cluster = clusters::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done("/settings/clusters", &format!("The cluster {} was created.", cluster.name));
+    form::done("/settings/clusters", &t!(clusters.created, name = cluster.name));
     Ok(())
 }
 
@@ -46,7 +46,7 @@ pub async fn update_cluster(
 ) -> Result<(), Refused> {
     let body = body(name, slug, environment, &labels, &aliases);
     let cluster = clusters::update(&system()?, &caller().await?, id, body).await?;
-    form::done(&format!("/settings/clusters/{id}"), &format!("The cluster {} was saved.", cluster.name));
+    form::done(&format!("/settings/clusters/{id}"), &t!(clusters.saved, name = cluster.name));
     Ok(())
 }
 
@@ -58,7 +58,7 @@ pub async fn update_cluster(
 #[server(endpoint = "clusters/delete")]
 pub async fn delete_cluster(id: ClusterId) -> Result<(), Refused> {
     service::directory::clusters::delete(&system()?, &caller().await?, id).await?;
-    form::done("/settings/clusters", "The cluster was deleted. Its requests and events stay.");
+    form::done("/settings/clusters", t!(clusters.deleted));
     Ok(())
 }
 

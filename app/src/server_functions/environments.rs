@@ -27,7 +27,7 @@ pub async fn create_environment(
     let body = body(project, name, cluster, &labels, &aliases);
     let key = Idempotency::of_form(&once, "environments", &body)?;
     let created = environments::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    let notice = format!("The environment {} was created.{}", created.name, gaps(&created.name).await?);
+    let notice = t!(environments.created, name = created.name, warnings = gaps(&created.name).await?);
     form::done(&format!("/settings/projects/{}", created.project.id), &notice);
     Ok(())
 }
@@ -50,7 +50,7 @@ pub async fn update_environment(
     let saved = environments::update(&system()?, &caller().await?, id, body).await?;
     form::done(
         &format!("/settings/environments/{id}"),
-        &format!("The environment {} was saved.{}", saved.name, gaps(&saved.name).await?),
+        &t!(environments.saved, name = saved.name, warnings = gaps(&saved.name).await?),
     );
     Ok(())
 }
@@ -58,9 +58,7 @@ pub async fn update_environment(
 /// A warning for each policy for production that doesn't know this name.
 async fn gaps(name: &str) -> Result<String, Refused> {
     let policies = service::policies::not_covering(&system()?, &caller().await?, name).await?;
-    let says = |policy: String| {
-        format!(" {policy} doesn't cover it. To protect it, add {name} to that policy's environments.")
-    };
+    let says = |policy: String| t!(environments.not_covered, policy, name);
     Ok(policies.into_iter().map(says).collect())
 }
 
@@ -71,11 +69,7 @@ async fn gaps(name: &str) -> Result<String, Refused> {
 #[server(endpoint = "environments/freeze")]
 pub async fn freeze_environment(id: EnvironmentId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = gated::freeze(&system()?, &caller().await?, id, &reason).await?;
-    form::gated(
-        &gated,
-        &format!("/settings/environments/{id}"),
-        "Environment frozen. Deployments are blocked until you unfreeze it.",
-    );
+    form::gated(&gated, &format!("/settings/environments/{id}"), t!(environments.was_frozen));
     Ok(())
 }
 
@@ -86,7 +80,7 @@ pub async fn freeze_environment(id: EnvironmentId, #[server(default)] reason: St
 #[server(endpoint = "environments/unfreeze")]
 pub async fn unfreeze_environment(id: EnvironmentId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = gated::unfreeze(&system()?, &caller().await?, id, &reason).await?;
-    form::gated(&gated, &format!("/settings/environments/{id}"), "Environment unfrozen. Deployments can continue.");
+    form::gated(&gated, &format!("/settings/environments/{id}"), t!(environments.was_unfrozen));
     Ok(())
 }
 
@@ -99,7 +93,7 @@ pub async fn delete_environment(id: EnvironmentId) -> Result<(), Refused> {
     let (system, caller) = (system()?, caller().await?);
     let project = environments::show(&system, &caller, id).await?.project.id;
     environments::delete(&system, &caller, id).await?;
-    form::done(&format!("/settings/projects/{project}"), "The environment was deleted. Its requests and events stay.");
+    form::done(&format!("/settings/projects/{project}"), t!(environments.deleted));
     Ok(())
 }
 

@@ -26,7 +26,7 @@ pub async fn invite_member(
     let body = InvitationBody { email, org_roles, teams };
     let key = Idempotency::of_form(&once, "invitations", &body)?;
     let invited = invitations::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    let notice = format!("{} invited.", invited.invitation.email);
+    let notice = t!(invitations.invited, email = invited.invitation.email);
     form::done_with_secret("/settings/invitations", &notice, invited.url);
     Ok(())
 }
@@ -38,7 +38,7 @@ pub async fn invite_member(
 #[server(endpoint = "invitations/revoke")]
 pub async fn revoke_invitation(id: InvitationId) -> Result<(), Refused> {
     service::accounts::invitations::revoke(&system()?, &caller().await?, id).await?;
-    form::done("/settings/invitations", "Invitation revoked. Its link no longer works.");
+    form::done("/settings/invitations", t!(invitations.revoked));
     Ok(())
 }
 
@@ -55,10 +55,10 @@ pub async fn accept_invitation(
     let system = system()?;
     let signed_in =
         invitations::accept(&system, &secret, AcceptBody { name, password }).await.map_err(|error| match error {
-            Error::BadCredentials => Refused::invalid().field("password", "Is not the password of this account."),
+            Error::BadCredentials => Refused::invalid().field("password", t!(invitations.wrong_password)),
             error => error.into(),
         })?;
     sign_in(signed_in).await?;
-    form::done("/", "Welcome. Requests that need your approval appear here.");
+    form::done("/", t!(invitations.welcome));
     Ok(())
 }

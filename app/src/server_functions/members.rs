@@ -28,7 +28,7 @@ pub async fn update_member(
 ) -> Result<(), Refused> {
     let body = MemberBody { name: Some(name), active: None, teams: Some(teams), org_roles: Some(org_roles) };
     let member = members::update(&system()?, &caller().await?, id, body, confirmed).await?;
-    form::done(&format!("/settings/members/{id}"), &format!("{} was saved.", member.name));
+    form::done(&format!("/settings/members/{id}"), &t!(members.saved, name = member.name));
     Ok(())
 }
 
@@ -41,7 +41,7 @@ pub async fn update_member(
 pub async fn deactivate_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
     let body = MemberBody { active: Some(false), ..MemberBody::default() };
     let member = members::update(&system()?, &caller().await?, id, body, confirmed).await?;
-    form::done(&format!("/settings/members/{id}"), &format!("{} was deactivated.", member.name));
+    form::done(&format!("/settings/members/{id}"), &t!(members.was_deactivated, name = member.name));
     Ok(())
 }
 
@@ -53,7 +53,7 @@ pub async fn deactivate_member(id: MemberId, #[server(default)] confirmed: Optio
 pub async fn reactivate_member(id: MemberId) -> Result<(), Refused> {
     let body = MemberBody { active: Some(true), ..MemberBody::default() };
     let member = members::update(&system()?, &caller().await?, id, body, None).await?;
-    form::done(&format!("/settings/members/{id}"), &format!("{} is active again.", member.name));
+    form::done(&format!("/settings/members/{id}"), &t!(members.was_reactivated, name = member.name));
     Ok(())
 }
 
@@ -65,7 +65,7 @@ pub async fn reactivate_member(id: MemberId) -> Result<(), Refused> {
 #[server(endpoint = "members/create-password-link")]
 pub async fn create_password_link(id: MemberId) -> Result<(), Refused> {
     let link = recovery::link_for(&system()?, &caller().await?, id).await?;
-    form::done_with_secret(&format!("/settings/members/{id}"), "Link created.", link.url);
+    form::done_with_secret(&format!("/settings/members/{id}"), t!(members.link_created), link.url);
     Ok(())
 }
 
@@ -85,6 +85,6 @@ pub async fn erase_member(
 ) -> Result<(), Refused> {
     let body = ErasureBody { member_name, reason, texts };
     let member = erasure::erase(&system()?, &caller().await?, id, &body).await?;
-    form::done(&format!("/settings/members/{id}"), &format!("The data was erased. They are {} now.", member.name));
+    form::done(&format!("/settings/members/{id}"), &t!(members.erased, name = member.name));
     Ok(())
 }

@@ -24,10 +24,7 @@ pub async fn create_org_role(
     let body = OrgRoleBody { name, permissions };
     let key = Idempotency::of_form(&once, "org-roles", &body)?;
     let role = org_roles::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done(
-        "/settings/org-roles",
-        &format!("The org role {} was created. Give it to members on their pages.", role.name),
-    );
+    form::done("/settings/org-roles", &t!(org_roles.created, name = role.name));
     Ok(())
 }
 
@@ -45,7 +42,7 @@ pub async fn update_org_role(
 ) -> Result<(), Refused> {
     let role =
         org_roles::update(&system()?, &caller().await?, id, OrgRoleBody { name, permissions }, confirmed).await?;
-    form::done(&format!("/settings/org-roles/{id}"), &format!("The org role {} was saved.", role.name));
+    form::done(&format!("/settings/org-roles/{id}"), &t!(org_roles.saved, name = role.name));
     Ok(())
 }
 
@@ -56,6 +53,6 @@ pub async fn update_org_role(
 #[server(endpoint = "org-roles/delete")]
 pub async fn delete_org_role(id: OrgRoleId) -> Result<(), Refused> {
     service::directory::org_roles::delete(&system()?, &caller().await?, id).await?;
-    form::done("/settings/org-roles", "The org role was deleted.");
+    form::done("/settings/org-roles", t!(org_roles.deleted));
     Ok(())
 }

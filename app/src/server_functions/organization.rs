@@ -38,7 +38,7 @@ pub async fn update_organization(
         require_second_factor: Some(require_second_factor == "true"),
     };
     service::directory::organization::update(&system()?, &caller().await?, body).await?;
-    form::done("/settings/organization", "The organization was saved.");
+    form::done("/settings/organization", t!(organization.saved));
     Ok(())
 }
 
@@ -55,6 +55,6 @@ pub async fn set_retention(
     // What is no number is refused beside its field, and so is nothing: it must not mean forever.
     let payload_months = payload_months.trim().parse().unwrap_or(u32::MAX);
     service::retention::change(&system()?, &caller().await?, Retention { payload_months }).await?;
-    form::done("/settings/organization", "The retention of payloads was saved.");
+    form::done("/settings/organization", t!(organization.retention_saved));
     Ok(())
 }

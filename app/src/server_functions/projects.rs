@@ -24,7 +24,7 @@ pub async fn create_project(
     let body = body(name, slug, &aliases);
     let key = Idempotency::of_form(&once, "projects", &body)?;
     let project = projects::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    let notice = format!("The project {} was created. Add its environments next.", project.name);
+    let notice = t!(projects.created, name = project.name);
     form::done(&format!("/settings/projects/{}", project.id), &notice);
     Ok(())
 }
@@ -42,7 +42,7 @@ pub async fn update_project(
 ) -> Result<(), Refused> {
     let body = body(name, slug, &aliases);
     let project = projects::update(&system()?, &caller().await?, id, body).await?;
-    form::done(&format!("/settings/projects/{id}"), &format!("The project {} was saved.", project.name));
+    form::done(&format!("/settings/projects/{id}"), &t!(projects.saved, name = project.name));
     Ok(())
 }
 
@@ -55,9 +55,7 @@ pub async fn update_project(
 pub async fn delete_project(id: ProjectId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = service::requests::gated::delete_project(&system()?, &caller().await?, id, &reason).await?;
     match gated {
-        Gated::Done { .. } => {
-            form::done("/settings/projects", "The project was deleted. Its requests and events stay.")
-        }
+        Gated::Done { .. } => form::done("/settings/projects", t!(projects.deleted)),
         Gated::Pending { request, .. } => form::done(&format!("/settings/projects/{id}?waits={request}"), ""),
     }
     Ok(())

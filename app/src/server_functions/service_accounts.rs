@@ -29,7 +29,7 @@ pub async fn create_service_account(
     let body = ServiceAccountBody { name, team: Some(team), scopes, active: true };
     let key = Idempotency::of_form(&once, "service accounts", &body)?;
     let account = service_accounts::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done(&page_of(account.id), &format!("The service account {} was created.", account.name));
+    form::done(&page_of(account.id), &t!(service_accounts.created, name = account.name));
     Ok(())
 }
 
@@ -47,7 +47,7 @@ pub async fn update_service_account(
 ) -> Result<(), Refused> {
     let body = ServiceAccountBody { name, team: Some(team), scopes, active };
     let account = service_accounts::change(&system()?, &caller().await?, id, &body).await?;
-    form::done(&page_of(id), &format!("The service account {} was saved.", account.name));
+    form::done(&page_of(id), &t!(service_accounts.saved, name = account.name));
     Ok(())
 }
 
@@ -75,7 +75,7 @@ pub async fn trust_pipeline(
     };
     let key = Idempotency::of_form(&once, &format!("pipelines of service account {id}"), &body)?;
     let token = service_accounts::trust(&system()?, &caller().await?, id, body, key.as_ref()).await?;
-    form::done(&page_of(id), &format!("{} now trusts jobs of {}.", token.owner.name, token.name));
+    form::done(&page_of(id), &t!(service_accounts.trusted, account = token.owner.name, pipeline = token.name));
     Ok(())
 }
 
@@ -97,7 +97,7 @@ pub async fn issue_account_token(
     let key = Idempotency::of_form(&once, &format!("tokens of service account {id}"), &body)?;
     match service_accounts::issue(&system, &caller, id, body, key.as_ref()).await {
         Ok(issued) => {
-            let notice = format!("The token {} was created.", issued.token.name);
+            let notice = t!(tokens.created, name = issued.token.name);
             form::done_with_secret(&page_of(id), &notice, issued.secret);
         }
         Err(error) => {

@@ -23,7 +23,7 @@ pub async fn create_team(
     let body = TeamBody { name, members };
     let key = Idempotency::of_form(&once, "teams", &body)?;
     let team = teams::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done("/settings/teams", &format!("The team {} was created.", team.name));
+    form::done("/settings/teams", &t!(teams.created, name = team.name));
     Ok(())
 }
 
@@ -39,7 +39,7 @@ pub async fn update_team(
     #[server(default)] confirmed: Option<Digest>,
 ) -> Result<(), Refused> {
     let team = teams::update(&system()?, &caller().await?, id, TeamBody { name, members }, confirmed).await?;
-    form::done(&format!("/settings/teams/{id}"), &format!("The team {} was saved.", team.name));
+    form::done(&format!("/settings/teams/{id}"), &t!(teams.saved, name = team.name));
     Ok(())
 }
 
@@ -50,6 +50,6 @@ pub async fn update_team(
 #[server(endpoint = "teams/delete")]
 pub async fn delete_team(id: TeamId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
     service::directory::teams::delete(&system()?, &caller().await?, id, confirmed).await?;
-    form::done("/settings/teams", "The team was deleted. Its members stay.");
+    form::done("/settings/teams", t!(teams.deleted));
     Ok(())
 }

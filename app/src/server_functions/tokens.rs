@@ -33,7 +33,7 @@ pub async fn issue_token(
     let key = Idempotency::of_form(&once, "tokens", &body)?;
     match service::tokens::issue(&system, &caller, body, key.as_ref()).await {
         Ok(issued) => {
-            let notice = format!("The token {} was created.", issued.token.name);
+            let notice = t!(tokens.created, name = issued.token.name);
             form::done_with_secret(PAGE, &notice, issued.secret);
         }
         Err(error) => {
@@ -70,7 +70,7 @@ pub async fn rotate_token(
     let key = Idempotency::of_form(&once, &format!("secret of token {id}"), &body)?;
     match service::tokens::rotate(&system, &caller, id, body, key.as_ref()).await {
         Ok(rotated) => {
-            let notice = format!("The token {} was rotated.", rotated.token.name);
+            let notice = t!(tokens.rotated, name = rotated.token.name);
             form::done_with_secret(page_after(&back), &notice, rotated.secret);
         }
         Err(error) => {
@@ -88,6 +88,6 @@ pub async fn rotate_token(
 #[server(endpoint = "tokens/revoke")]
 pub async fn revoke_token(id: TokenId, #[server(default)] back: String) -> Result<(), Refused> {
     service::tokens::revoke(&system()?, &caller().await?, id).await?;
-    form::done(page_after(&back), "Token revoked. It no longer works.");
+    form::done(page_after(&back), t!(tokens.was_revoked));
     Ok(())
 }

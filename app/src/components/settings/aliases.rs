@@ -1,6 +1,7 @@
 //! The other names of a project, an environment or a cluster.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::Typed;
 use crate::kit::{Field, TextArea};
@@ -21,9 +22,9 @@ pub fn AliasesField(
     view! {
         <Field
             name="aliases"
-            label="Other names"
+            label=t!(settings.aliases)
             id=format!("{prefix}aliases")
-            hint="Optional, one per line. Your pipelines can use these, too."
+            hint=t!(settings.aliases_hint)
             error=form.error("aliases")
         >
             <TextArea rows=2 value placeholder=example mono=true />

@@ -1,6 +1,7 @@
 //! The place of a destructive step: what it does, and the question before it.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Button, Card, Dialog, Form, Glyph, Variant};
 
@@ -48,7 +49,7 @@ pub fn Destructive(
                 <input type="hidden" name="id" value=target />
                 {children.map(|children| children())}
                 <div class="dialog-footer">
-                    <Button closes variant=Variant::Ghost>"Cancel"</Button>
+                    <Button closes variant=Variant::Ghost>{t!(settings.cancel)}</Button>
                     <Button variant=Variant::Danger>{title}</Button>
                 </div>
             </Form>

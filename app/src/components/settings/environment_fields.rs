@@ -3,14 +3,19 @@
 use governance::labels::{Labels, texts};
 use governance::wire::directory::ClusterView;
 use leptos::prelude::*;
+use words::view;
 
 use super::{AliasesField, LabelsField};
 use crate::form::Typed;
 use crate::kit::{Choice, Field, FormRow, Select, TextInput};
 
 /// What its fields are called.
-pub const ENVIRONMENT_LABELS: [(&str, &str); 4] =
-    [("name", "Name"), ("cluster", "Hosting cluster"), ("labels", "Labels"), ("aliases", "Other names")];
+pub const ENVIRONMENT_LABELS: [(&str, &str); 4] = [
+    ("name", t!(environments.name)),
+    ("cluster", t!(environments.cluster)),
+    ("labels", t!(settings.labels)),
+    ("aliases", t!(settings.aliases)),
+];
 
 /// An environment: its name, the cluster that hosts it, its labels and its other names.
 #[component]
@@ -46,20 +51,20 @@ pub fn EnvironmentFields(
     let from_cluster = texts(&inherited).join(", ");
     let note = match (from_cluster.as_str(), no_cluster) {
         ("", true) => String::new(),
-        ("", false) => "Labels of the cluster count too.".to_owned(),
-        (labels, _) => format!("From the cluster: {labels}. To change one here, add it with another value."),
+        ("", false) => t!(environments.labels_note).to_owned(),
+        (labels, _) => t!(environments.labels_note_inherited, labels),
     };
     let (name, selected) = (form.value("name", &name), form.value("cluster", &cluster));
     let host = (!no_cluster).then(|| {
         view! {
             <Field
                 name="cluster"
-                label="Hosting cluster"
+                label=t!(environments.cluster)
                 id=format!("{prefix}cluster")
-                hint="The cluster's policies apply to this environment too."
+                hint=t!(environments.cluster_hint)
                 error=form.error("cluster")
             >
-                <Select choices selected blank="None" />
+                <Select choices selected blank=t!(settings.none) />
             </Field>
         }
     });
@@ -67,9 +72,9 @@ pub fn EnvironmentFields(
         <FormRow>
             <Field
                 name="name"
-                label="Name"
+                label=t!(environments.name)
                 id=format!("{prefix}name")
-                hint="Policies can apply to certain names, such as production."
+                hint=t!(environments.name_hint)
                 required=true
                 error=form.error("name")
             >

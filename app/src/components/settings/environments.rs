@@ -2,6 +2,7 @@
 
 use governance::wire::directory::{ClusterView, EnvironmentView, ProjectView};
 use leptos::prelude::*;
+use words::view;
 
 use super::{ENVIRONMENT_LABELS, EnvironmentFields, labels_in_words};
 use crate::form::{self, Once, Typed};
@@ -17,7 +18,7 @@ const NEW: &str = "new-";
 #[component]
 pub fn EnvironmentChips(environments: Vec<EnvironmentView>) -> impl IntoView {
     if environments.is_empty() {
-        return view! { <span class="text-muted">"None"</span> }.into_any();
+        return view! { <span class="text-muted">{t!(settings.none)}</span> }.into_any();
     }
     let chips: Vec<_> = environments
         .into_iter()
@@ -25,7 +26,7 @@ pub fn EnvironmentChips(environments: Vec<EnvironmentView>) -> impl IntoView {
             let href = format!("/settings/environments/{}", environment.id);
             let frozen = environment.freeze.is_some();
             let icon = if frozen { Glyph::Snowflake } else { Glyph::Layers };
-            let name = if frozen { format!("{} (frozen)", environment.name) } else { environment.name };
+            let name = if frozen { t!(environments.frozen_name, name = environment.name) } else { environment.name };
             view! { <Chip href icon>{name}</Chip> }
         })
         .collect();
@@ -49,18 +50,18 @@ pub fn EnvironmentsCard(
         view! {
             <EmptyState
                 icon=Glyph::Layers
-                title="No environments yet"
-                text="Add the places you deploy this project to, such as staging and production."
+                title=t!(environments.empty_title)
+                text=t!(environments.empty_text)
             />
         }
         .into_any()
     } else {
-        let columns = ["Name", "Labels", "Hosting cluster"].map(Column::text).to_vec();
-        view! { <Table caption="Environments" columns>{rows}</Table> }.into_any()
+        let columns = [t!(environments.name), t!(settings.labels), t!(environments.cluster)].map(Column::text).to_vec();
+        view! { <Table caption=t!(environments.title) columns>{rows}</Table> }.into_any()
     };
     let new = may.then(|| view! { <NewEnvironment project=project.id.to_string() clusters next /> });
     view! {
-        <Card title="Environments" flush=true>
+        <Card title=t!(environments.title) flush=true>
             {list}
             {new}
         </Card>
@@ -74,10 +75,12 @@ fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
             view! { <Chip icon=Glyph::Server href=format!("/settings/clusters/{}", cluster.id)>{cluster.name}</Chip> }
                 .into_any()
         }
-        None => view! { <span class="text-muted">"None"</span> }.into_any(),
+        None => view! { <span class="text-muted">{t!(settings.none)}</span> }.into_any(),
     };
-    let frozen =
-        environment.freeze.is_some().then(|| view! { <Badge tone=Tone::Info icon=Glyph::Snowflake>"Frozen"</Badge> });
+    let frozen = environment
+        .freeze
+        .is_some()
+        .then(|| view! { <Badge tone=Tone::Info icon=Glyph::Snowflake>{t!(environments.frozen)}</Badge> });
     let labels = labels_in_words(&environment.labels, &environment.inherited_labels);
     view! {
         <Row>
@@ -87,8 +90,8 @@ fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
                     {frozen}
                 </div>
             </Cell>
-            <Cell label="Labels"><span class="text-muted">{labels}</span></Cell>
-            <Cell label="Hosting cluster">{cluster}</Cell>
+            <Cell label=t!(settings.labels)><span class="text-muted">{labels}</span></Cell>
+            <Cell label=t!(environments.cluster)>{cluster}</Cell>
         </Row>
     }
 }
@@ -104,13 +107,13 @@ fn NewEnvironment(project: String, clusters: Vec<ClusterView>, next: bool) -> im
     let problems: Vec<_> = problems.into_iter().map(|(field, says)| (here(field), says)).collect();
     view! {
         <div class="border-t border-line p-4">
-            <Disclosure summary="New environment" open>
+            <Disclosure summary=t!(environments.new) open>
                 <Form action={form::action::<CreateEnvironment>()}>
                     <ErrorSummary errors=problems />
                     <input type="hidden" name="project" value=project />
                     <Once />
                     <EnvironmentFields form prefix=NEW clusters />
-                    <div class="actions"><Button icon=Glyph::Plus>"Add environment"</Button></div>
+                    <div class="actions"><Button icon=Glyph::Plus>{t!(environments.add)}</Button></div>
                 </Form>
             </Disclosure>
         </div>

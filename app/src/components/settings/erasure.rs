@@ -2,6 +2,7 @@
 
 use governance::wire::directory::MemberView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::{self, Typed};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Field, Form, Glyph, TextInput, Variant};
@@ -11,21 +12,19 @@ use crate::server_functions::members::EraseMember;
 #[component]
 pub fn EraseCard(member: MemberView) -> impl IntoView {
     let form = Typed::new(form::of::<EraseMember>());
-    let labels = [("memberName", "Member's name"), ("reason", "Reason")];
+    let labels = [("memberName", t!(members.erase_name)), ("reason", t!(members.erase_reason))];
     view! {
-        <Card title="Erase personal data" class="danger-zone">
+        <Card title=t!(members.erase) class="danger-zone">
             <p class="mb-5 text-muted">
-                "Replaces their name and email address wherever Countersign keeps them, also in the audit log, and \
-                 revokes their API tokens. If they are in no other organization, their login is erased, too. You can't \
-                 undo this. Exports, backups and other systems keep their copies."
+                {t!(members.erase_text)}
             </p>
             <Form action={form::action::<EraseMember>()}>
-                <ErrorSummary title="Nothing was erased" errors=form.problems(&labels) />
+                <ErrorSummary title=t!(members.not_erased) errors=form.problems(&labels) />
                 <input type="hidden" name="id" value=member.id.to_string() />
                 <Field
                     name="memberName"
-                    label="Member's name"
-                    hint=format!("To confirm, enter {}.", member.name)
+                    label=t!(members.erase_name)
+                    hint=t!(members.erase_name_hint, name = member.name)
                     required=true
                     error=form.error("memberName")
                 >
@@ -33,8 +32,8 @@ pub fn EraseCard(member: MemberView) -> impl IntoView {
                 </Field>
                 <Field
                     name="reason"
-                    label="Reason"
-                    hint="The audit log keeps it, so don't name anyone."
+                    label=t!(members.erase_reason)
+                    hint=t!(members.erase_reason_hint)
                     required=true
                     error=form.error("reason")
                 >
@@ -42,11 +41,11 @@ pub fn EraseCard(member: MemberView) -> impl IntoView {
                 </Field>
                 <Checkbox
                     name="texts"
-                    label="Also erase the reasons and comments that they wrote"
+                    label=t!(members.erase_comments)
                     checked=form.chosen("texts", "true", false)
                 />
                 <div class="actions">
-                    <Button variant=Variant::Danger icon=Glyph::Trash2>"Erase personal data"</Button>
+                    <Button variant=Variant::Danger icon=Glyph::Trash2>{t!(members.erase)}</Button>
                 </div>
             </Form>
         </Card>

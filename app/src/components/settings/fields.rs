@@ -3,6 +3,7 @@
 use governance::Permission;
 use governance::wire::directory::{ClusterBody, MemberView, OrgRoleBody, OrgRoleView, ProjectBody, TeamBody, TeamView};
 use leptos::prelude::*;
+use words::view;
 
 use super::{AliasesField, LabelsField, permissions_in_words};
 use crate::form::Typed;
@@ -23,18 +24,18 @@ pub fn TeamFields(
         .map(|member| (member.id.to_string(), member))
         .filter(|(id, member)| member.active || stored.members.contains(id))
         .map(|(id, member)| {
-            let hint = if member.active { member.email } else { format!("{} (deactivated)", member.email) };
+            let hint = if member.active { member.email } else { t!(teams.deactivated_member, email = member.email) };
             Choice::new(id, member.name).hint(hint)
         })
         .collect();
     let name = form.value("name", &stored.name);
     view! {
-        <Field name="name" label="Name" required=true error=form.error("name")>
+        <Field name="name" label=t!(teams.name) required=true error=form.error("name")>
             <TextInput value=name />
         </Field>
         <CheckboxGroup
             name="members[]"
-            legend="Members"
+            legend=t!(teams.members)
             layout=ChoiceLayout::Scroll
             choices
             selected=form.values("members", &stored.members)
@@ -62,8 +63,8 @@ pub fn OrgRoleFields(
         view! {
             <Field
                 name="name"
-                label="Name"
-                hint="Policies can require an approval from someone with this role."
+                label=t!(org_roles.name)
+                hint=t!(org_roles.name_hint)
                 required=true
                 error=form.error("name")
             >
@@ -76,8 +77,8 @@ pub fn OrgRoleFields(
         {name}
         <CheckboxGroup
             name="permissions[]"
-            legend="Permissions"
-            hint="You can only give permissions that you have. Policies can also require a role without permissions."
+            legend=t!(org_roles.permissions)
+            hint=t!(org_roles.permissions_hint)
             choices
             selected=form.values("permissions", &stored.permissions)
             error=form.error("permissions")
@@ -105,12 +106,12 @@ pub fn MembershipFields(
         .map(|role| Choice::new(role.id.to_string(), role.name).hint(permissions_in_words(&role.permissions)))
         .collect();
     let team_choices: Vec<_> = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();
-    let no_team = team_choices.is_empty();
+    let teams_hint = if team_choices.is_empty() { t!(members.no_teams_hint) } else { t!(members.teams_hint) };
     view! {
         <CheckboxGroup
             name="orgRoles[]"
-            legend="Org roles"
-            hint="Roles give permissions. You can only give permissions that you have."
+            legend=t!(members.org_roles)
+            hint=t!(members.org_roles_hint)
             layout=ChoiceLayout::Scroll
             choices=role_choices
             selected=form.values("orgRoles", &with_roles)
@@ -118,8 +119,8 @@ pub fn MembershipFields(
         />
         <CheckboxGroup
             name="teams[]"
-            legend="Teams"
-            hint=if no_team { "No teams to choose from." } else { "Policies can require approvals from a team." }
+            legend=t!(members.teams)
+            hint=teams_hint
             layout=ChoiceLayout::Scroll
             choices=team_choices
             selected=form.values("teams", &in_teams)
@@ -161,7 +162,7 @@ pub fn ClusterFields(
             <LabelsField
                 form
                 labels=stored.labels.unwrap_or_default()
-                note="Environments on this cluster have them too, unless they set another value."
+                note=t!(clusters.labels_note)
             />
             <AliasesField
                 form
@@ -171,8 +172,8 @@ pub fn ClusterFields(
         </FormRow>
         <Field
             name="environment"
-            label="Counts as environment"
-            hint="Optional. Policies for an environment with this name also apply to actions on the whole cluster."
+            label=t!(clusters.counts_as)
+            hint=t!(clusters.counts_as_hint)
             error=form.error("environment")
         >
             <TextInput value=environment placeholder="production" />
@@ -184,19 +185,15 @@ pub fn ClusterFields(
 #[component]
 fn Named(form: Typed, name: String, slug: String, example: &'static str) -> impl IntoView {
     let is_new = slug.is_empty();
-    let hint = if is_new {
-        "Used by your pipelines. Lower-case letters, digits, '-', '_' and '.'."
-    } else {
-        "Used by your pipelines. Changing it breaks existing ones."
-    };
+    let hint = if is_new { t!(settings.new_slug_hint) } else { t!(settings.slug_hint) };
     let (name, slug) = (form.value("name", &name), form.value("slug", &slug));
     let fields = view! {
-        <Field name="name" label="Name" required=true error=form.error("name")>
+        <Field name="name" label=t!(settings.name) required=true error=form.error("name")>
             <TextInput value=name />
         </Field>
         <Field
             name="slug"
-            label="Slug"
+            label=t!(settings.slug)
             hint
             required=true
             error=form.error("slug")

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use super::Section;
 use crate::kit::{Crumb, PageHeader, Tab, Tabs};
@@ -34,7 +35,7 @@ pub fn SettingsFrame(
 ) -> impl IntoView {
     let within = !title.is_empty();
     let title = if within { title } else { section.label().to_owned() };
-    let mut breadcrumb = vec![Crumb::new("Settings", "/settings")];
+    let mut breadcrumb = vec![Crumb::new(t!(settings.title), "/settings")];
     if within {
         breadcrumb.push(Crumb::new(section.label(), section.path()));
         breadcrumb.extend(between);
@@ -55,7 +56,7 @@ pub fn SettingsFrame(
         <div class="page">
             {header}
             <div class="split split-settings">
-                <Tabs side=true label="Settings" tabs />
+                <Tabs side=true label=t!(settings.title) tabs />
                 <div class="stack">{children()}</div>
             </div>
         </div>

@@ -2,6 +2,7 @@
 
 use governance::wire::directory::EnvironmentView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::{self, Typed};
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, Notice, TextArea, Tone};
@@ -24,49 +25,58 @@ pub fn FreezeCard(
     let frozen = environment.freeze.is_some();
     let state = match environment.freeze {
         Some(freeze) => view! {
-            <Notice tone=Tone::Info icon=Glyph::Snowflake title="Frozen">
-                <p>{frozen_by} " froze it " {moment.distance(freeze.at)} "."</p>
+            <Notice tone=Tone::Info icon=Glyph::Snowflake title=t!(environments.frozen)>
+                <p>{rich!(environments.frozen_by, name = frozen_by, when = moment.distance(freeze.at))}</p>
                 {(!freeze.reason.is_empty()).then(|| view! { <p class="quote">{freeze.reason}</p> })}
             </Notice>
         }
         .into_any(),
         None => view! {
             <p class="text-muted">
-                "Freezing blocks deployments, promotions, rollbacks and cluster actions for this environment. Only \
-                 break-glass sessions can skip it."
+                {t!(environments.freeze_text)}
             </p>
         }
         .into_any(),
     };
-    let (action, verb, icon) = if frozen {
-        (form::action::<UnfreezeEnvironment>(), "Unfreeze", Glyph::SunSnow)
+    let name = &environment.name;
+    let (action, button, refused, icon) = if frozen {
+        (
+            form::action::<UnfreezeEnvironment>(),
+            t!(environments.unfreeze, name),
+            t!(environments.not_unfrozen),
+            Glyph::SunSnow,
+        )
     } else {
-        (form::action::<FreezeEnvironment>(), "Freeze", Glyph::Snowflake)
+        (
+            form::action::<FreezeEnvironment>(),
+            t!(environments.freeze, name),
+            t!(environments.not_frozen),
+            Glyph::Snowflake,
+        )
     };
     let reason = form.value("reason", "");
-    let refused = format!("The environment wasn't {}", if frozen { "unfrozen" } else { "frozen" });
     let change = may.then(|| {
         view! {
             <Form action>
-                <ErrorSummary title=refused errors=form.problems(&[("reason", "Reason")]) />
+                <ErrorSummary title=refused errors=form.problems(&[("reason", t!(environments.reason))]) />
                 <input type="hidden" name="id" value=environment.id.to_string() />
                 <Field
                     name="reason"
-                    label="Reason"
-                    hint="Shown in the request and in the audit log. A policy can require it."
+                    label=t!(environments.reason)
+                    hint=t!(environments.reason_hint)
                     error=form.error("reason")
                 >
                     <TextArea rows=2 value=reason />
                 </Field>
                 <div class="actions">
-                    <Button icon>{format!("{verb} {}", environment.name)}</Button>
-                    <p class="text-sm text-muted">"If a policy requires approval, this opens a request."</p>
+                    <Button icon>{button}</Button>
+                    <p class="text-sm text-muted">{t!(environments.approval_hint)}</p>
                 </div>
             </Form>
         }
     });
     view! {
-        <Card title="Freeze">
+        <Card title=t!(environments.freeze_title)>
             <div class="form">{state} {change}</div>
         </Card>
     }

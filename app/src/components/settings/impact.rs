@@ -1,8 +1,8 @@
 //! What a change of membership would make impossible, and the question whether to make it.
 
 use governance::impact::Impact;
-use governance::policy::quorum::count_of;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::Filled;
 use crate::kit::{Button, Checkbox, ErrorSummary, Form, FormFooter, Glyph, Notice, Tone, Variant};
@@ -13,9 +13,9 @@ const LISTED: usize = 10;
 /// What stands above the list.
 fn title(impact: &Impact) -> String {
     if impact.blocks() || impact.members.is_empty() {
-        "This change will block some approvals".to_owned()
+        t!(impact.blocks_title).to_owned()
     } else {
-        format!("This change will update {}", count_of(impact.members.len(), "member"))
+        t!(impact.updates_title, count = impact.members.len())
     }
 }
 
@@ -35,9 +35,9 @@ pub fn ImpactList(impact: Impact) -> impl IntoView {
         .into_iter()
         .map(|request| (format!("/approvals/{}", request.id), request.subject, request.reasons));
     view! {
-        {listed("These members get other teams or org roles:", members.collect())}
-        {listed("Not enough people could approve requests for these policies:", policies.collect())}
-        {listed("No one could approve these pending requests:", requests.collect())}
+        {listed(t!(impact.members_lead), members.collect())}
+        {listed(t!(impact.policies_lead), policies.collect())}
+        {listed(t!(impact.requests_lead), requests.collect())}
     }
 }
 
@@ -48,7 +48,7 @@ fn listed(lead: &'static str, mut things: Vec<(String, String, Vec<String>)>) ->
         view! { <li><a class="link" href=href>{name}</a>{format!(": {}.", reasons.join("; "))}</li> }
     });
     let lines: Vec<_> = lines.collect();
-    let more = (more > 0).then(|| view! { <li>{format!("and {more} more")}</li> });
+    let more = (more > 0).then(|| view! { <li>{t!(impact.and_more, count = more)}</li> });
     (!lines.is_empty()).then(|| view! { <p>{lead}</p><ul>{lines}{more}</ul> })
 }
 
@@ -61,7 +61,7 @@ pub fn ConfirmImpact(
 ) -> impl IntoView {
     impact.map(|impact| {
         let (seen, title) = (impact.digest().to_string(), title(&impact));
-        let label = if impact.blocks() { "Make this change anyway" } else { "Make this change" };
+        let label = if impact.blocks() { t!(impact.confirm_anyway) } else { t!(impact.confirm) };
         view! {
             <Notice tone=Tone::Warn title>
                 <ImpactList impact />
@@ -109,7 +109,7 @@ pub fn RefusedStep(
         <ErrorSummary title errors=form.problems(&[]) />
         {impact.map(|impact| {
             let seen = impact.digest().to_string();
-            let title = if impact.blocks() { "What it blocks" } else { "What it changes" };
+            let title = if impact.blocks() { t!(impact.refused_blocks_title) } else { t!(impact.refused_changes_title) };
             view! {
                 <Notice tone=Tone::Warn title>
                     <ImpactList impact />

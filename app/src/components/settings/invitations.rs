@@ -2,6 +2,7 @@
 
 use governance::wire::directory::InvitationView;
 use leptos::prelude::*;
+use words::view;
 
 use super::Chips;
 use crate::form;
@@ -15,29 +16,37 @@ pub fn InvitationTable(invitations: Vec<InvitationView>, moment: Moment) -> impl
     if invitations.is_empty() {
         return None;
     }
-    let mut columns = ["Email address", "Org roles", "Teams", "Invited by", "Expires"].map(Column::text).to_vec();
-    columns.push(Column::actions("Revoke"));
+    let mut columns = [
+        t!(invitations.email),
+        t!(invitations.org_roles),
+        t!(invitations.teams),
+        t!(invitations.invited_by),
+        t!(invitations.expires),
+    ]
+    .map(Column::text)
+    .to_vec();
+    columns.push(Column::actions(t!(invitations.revoke)));
     let rows: Vec<_> = invitations.into_iter().map(|invitation| row(invitation, moment)).collect();
     Some(view! {
-        <Card title="Pending invitations" flush=true>
-            <Table caption="Pending invitations" columns>{rows}</Table>
+        <Card title=t!(invitations.pending) flush=true>
+            <Table caption=t!(invitations.pending) columns>{rows}</Table>
         </Card>
     })
 }
 
 fn row(invitation: InvitationView, moment: Moment) -> impl IntoView {
-    let label = format!("Revoke the invitation for {}", invitation.email);
+    let label = t!(invitations.revoke_label, email = invitation.email);
     view! {
         <Row>
             <Cell><span class="cell-title">{invitation.email}</span></Cell>
-            <Cell label="Org roles"><Chips things=invitation.org_roles under="/settings/org-roles" /></Cell>
-            <Cell label="Teams"><Chips things=invitation.teams under="/settings/teams" /></Cell>
-            <Cell label="Invited by">{invitation.invited_by.name}</Cell>
-            <Cell label="Expires">{moment.distance(invitation.expires_at)}</Cell>
+            <Cell label=t!(invitations.org_roles)><Chips things=invitation.org_roles under="/settings/org-roles" /></Cell>
+            <Cell label=t!(invitations.teams)><Chips things=invitation.teams under="/settings/teams" /></Cell>
+            <Cell label=t!(invitations.invited_by)>{invitation.invited_by.name}</Cell>
+            <Cell label=t!(invitations.expires)>{moment.distance(invitation.expires_at)}</Cell>
             <Cell actions=true>
                 <Form action={form::action::<RevokeInvitation>()} bare=true>
                     <input type="hidden" name="id" value=invitation.id.to_string() />
-                    <Button size=Size::Small variant=Variant::DangerQuiet label>"Revoke"</Button>
+                    <Button size=Size::Small variant=Variant::DangerQuiet label>{t!(invitations.revoke)}</Button>
                 </Form>
             </Cell>
         </Row>

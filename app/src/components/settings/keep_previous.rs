@@ -13,7 +13,13 @@ pub fn KeepPrevious(
     #[prop(into, optional)]
     id: String,
 ) -> impl IntoView {
-    let lasts = [("0", "Not at all"), ("1", "1 hour"), ("24", "24 hours"), ("72", "3 days"), ("168", "7 days")];
+    let lasts = [
+        ("0", t!(settings.keep_not_at_all)),
+        ("1", t!(settings.keep_one_hour)),
+        ("24", t!(settings.keep_one_day)),
+        ("72", t!(settings.keep_three_days)),
+        ("168", t!(settings.keep_one_week)),
+    ];
     let choices = lasts.into_iter().map(|(hours, label)| Choice::new(hours, label)).collect();
     view! {
         <Field name="keepPreviousHours" id label>

@@ -2,6 +2,7 @@
 
 use governance::labels::{Labels, texts};
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::Typed;
 use crate::kit::{Field, TextArea};
@@ -20,11 +21,11 @@ pub fn LabelsField(
     note: String,
 ) -> impl IntoView {
     let value = form.value("labels", &texts(&labels).join("\n"));
-    let hint = format!("Optional, one per line. Policies can apply to certain labels. {note}");
+    let hint = t!(settings.labels_hint, note);
     view! {
         <Field
             name="labels"
-            label="Labels"
+            label=t!(settings.labels)
             id=format!("{prefix}labels")
             hint=hint.trim_end()
             error=form.error("labels")
@@ -36,7 +37,7 @@ pub fn LabelsField(
 
 /// "team: payments, tier: critical (from the cluster)".
 pub fn labels_in_words(own: &Labels, inherited: &Labels) -> String {
-    let inherited = texts(inherited).into_iter().map(|label| format!("{label} (from the cluster)"));
+    let inherited = texts(inherited).into_iter().map(|label| t!(settings.inherited_label, label));
     let all: Vec<String> = texts(own).into_iter().chain(inherited).collect();
-    if all.is_empty() { "None".to_owned() } else { all.join(", ") }
+    if all.is_empty() { t!(settings.none).to_owned() } else { all.join(", ") }
 }

@@ -18,7 +18,7 @@ pub fn ManagedFields(
     (!what.is_empty()).then(|| {
         let kept: Vec<_> =
             kept.into_iter().map(|(name, value)| view! { <input type="hidden" name=name value=value /> }).collect();
-        let says = format!("{provider} manages {what}. To change this, change the groups there.");
+        let says = t!(settings.managed_by_provider, provider, managed = what);
         view! { {kept} <Notice><p>{says}</p></Notice> }
     })
 }

@@ -4,6 +4,7 @@ use governance::erasure::is_erased;
 use governance::wire::Ref;
 use governance::wire::directory::MemberView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::accounts::VerifiedBadge;
 use crate::kit::{Avatar, Badge, Card, Cell, Chip, Fact, Facts, Glyph, Row};
@@ -12,12 +13,12 @@ use crate::moment::Moment;
 /// Beside the name of a member who is deactivated.
 #[component]
 pub fn MemberState(active: bool) -> impl IntoView {
-    (!active).then(|| view! { <Badge icon=Glyph::Ban>"Deactivated"</Badge> })
+    (!active).then(|| view! { <Badge icon=Glyph::Ban>{t!(members.deactivated)}</Badge> })
 }
 
 /// Their email address; an erased person has none.
 fn address(email: String) -> String {
-    if is_erased(&email) { "No email address".to_owned() } else { email }
+    if is_erased(&email) { t!(members.no_email).to_owned() } else { email }
 }
 
 /// A member as a row.
@@ -37,8 +38,8 @@ pub fn MemberRow(member: MemberView) -> impl IntoView {
                     </div>
                 </div>
             </Cell>
-            <Cell label="Teams"><Chips things=member.teams under="/settings/teams" /></Cell>
-            <Cell label="Org roles"><Chips things=member.org_roles under="/settings/org-roles" /></Cell>
+            <Cell label=t!(members.teams)><Chips things=member.teams under="/settings/teams" /></Cell>
+            <Cell label=t!(members.org_roles)><Chips things=member.org_roles under="/settings/org-roles" /></Cell>
         </Row>
     }
 }
@@ -54,12 +55,12 @@ pub fn MemberFacts(
     view! {
         <Card>
             <Facts>
-                <Fact term="Email address">
+                <Fact term=t!(members.email)>
                     {address(member.email)} " " {verified.map(|verified| view! { <VerifiedBadge verified /> })}
                 </Fact>
-                <Fact term="Org roles"><Chips things=member.org_roles under="/settings/org-roles" /></Fact>
-                <Fact term="Teams"><Chips things=member.teams under="/settings/teams" /></Fact>
-                <Fact term="Joined">{moment.distance(member.joined_at)}</Fact>
+                <Fact term=t!(members.org_roles)><Chips things=member.org_roles under="/settings/org-roles" /></Fact>
+                <Fact term=t!(members.teams)><Chips things=member.teams under="/settings/teams" /></Fact>
+                <Fact term=t!(members.joined)>{moment.distance(member.joined_at)}</Fact>
             </Facts>
         </Card>
     }
@@ -73,7 +74,7 @@ pub fn Chips(
     under: &'static str,
 ) -> impl IntoView {
     if things.is_empty() {
-        return view! { <span class="text-muted">"None"</span> }.into_any();
+        return view! { <span class="text-muted">{t!(settings.none)}</span> }.into_any();
     }
     let chips: Vec<_> = things
         .into_iter()

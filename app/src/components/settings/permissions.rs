@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Card, Code, Fact, Facts};
 
@@ -11,9 +12,9 @@ const FEW: usize = 4;
 /// What a role carries, in a few words, also where nothing else says that they're permissions.
 pub fn permissions_in_words(permissions: &[Permission]) -> String {
     match permissions.len() {
-        0 => "No permissions".to_owned(),
-        all if all == Permission::ALL.len() => "All permissions".to_owned(),
-        many if many > FEW => format!("{many} of {} permissions", Permission::ALL.len()),
+        0 => t!(org_roles.no_permissions).to_owned(),
+        all if all == Permission::ALL.len() => t!(org_roles.all_permissions).to_owned(),
+        many if many > FEW => t!(org_roles.some_permissions, count = many, total = Permission::ALL.len()),
         _ => permissions.iter().map(|permission| permission.key()).collect::<Vec<_>>().join(", "),
     }
 }
@@ -29,17 +30,10 @@ pub fn PermissionFacts(
         .into_iter()
         .map(|permission| view! { <Fact term=permission.says()><Code>{permission.key()}</Code></Fact> })
         .collect();
-    let none = facts
-        .is_empty()
-        .then(|| view! { <p class="text-muted">"None. Policies can still require someone with this role."</p> });
-    let description = if fixed {
-        "Owners have every permission. There is always at least one active \
-                                  owner."
-    } else {
-        ""
-    };
+    let none = facts.is_empty().then(|| view! { <p class="text-muted">{t!(org_roles.no_permissions_text)}</p> });
+    let description = if fixed { t!(org_roles.owner_text) } else { "" };
     view! {
-        <Card title="Permissions" description>
+        <Card title=t!(org_roles.permissions) description>
             {none}
             <Facts>{facts}</Facts>
         </Card>

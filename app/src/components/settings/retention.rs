@@ -2,19 +2,20 @@
 
 use governance::wire::privacy::Retention;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::{self, Typed};
 use crate::kit::{Button, Card, ErrorSummary, Fact, Facts, Field, Form, NumberInput, Variant};
 use crate::server_functions::organization::SetRetention;
 
-const DESCRIPTION: &str = "What finished requests would have changed. Their digests and the audit log are kept.";
+const DESCRIPTION: &str = t!(organization.retention_description);
 
 /// What was chosen, for those who can't change it.
 #[component]
 pub fn RetentionCard(retention: Retention) -> impl IntoView {
     view! {
-        <Card title="Payloads" description=DESCRIPTION>
-            <Facts><Fact term="Kept">{retention.says()}</Fact></Facts>
+        <Card title=t!(organization.retention_title) description=DESCRIPTION>
+            <Facts><Fact term=t!(organization.retention_kept)>{retention.says()}</Fact></Facts>
         </Card>
     }
 }
@@ -25,23 +26,22 @@ pub fn RetentionForm(retention: Retention) -> impl IntoView {
     let form = Typed::new(form::of::<SetRetention>());
     let months = form.value("payloadMonths", &retention.payload_months.to_string());
     view! {
-        <Card title="Payloads" description=DESCRIPTION id="retention">
+        <Card title=t!(organization.retention_title) description=DESCRIPTION id="retention">
             <Form action={form::action::<SetRetention>()}>
-                <ErrorSummary errors=form.problems(&[("payloadMonths", "Remove after")]) />
+                <ErrorSummary errors=form.problems(&[("payloadMonths", t!(organization.retention_in_errors))]) />
                 <Field
                     name="payloadMonths"
-                    label="Remove after (months)"
-                    hint="Counted from the day of the request. 0 keeps payloads forever."
+                    label=t!(organization.retention_label)
+                    hint=t!(organization.retention_hint)
                     required=true
                     error=form.error("payloadMonths")
                 >
                     <NumberInput value=months />
                 </Field>
                 <p class="text-muted">
-                    "Removed payloads are gone for good, unless the server's administrator has set up "
-                    <a class="link" href="/docs/privacy#keep-an-export">"signed exports"</a> "."
+                    {rich!(organization.retention_warning, link = <a class="link" href="/docs/privacy#keep-an-export">{t!(organization.retention_warning_link)}</a>)}
                 </p>
-                <div class="actions"><Button variant=Variant::Primary>"Save retention"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(organization.save_retention)}</Button></div>
             </Form>
         </Card>
     }

@@ -20,7 +20,7 @@ pub fn SameNames(
         groups.entry(names::key(&thing.0)).or_default().push(thing);
     }
     let notice = |group: Vec<(String, String)>| {
-        let title = format!("{} {kind} have the same name. Rename one", group.len());
+        let title = t!(settings.same_names, count = group.len(), kind);
         let links: Vec<_> =
             group.into_iter().map(|(name, href)| view! { <li><a class="link" href=href>{name}</a></li> }).collect();
         view! { <Notice tone=Tone::Warn title><ul>{links}</ul></Notice> }

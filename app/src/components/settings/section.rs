@@ -62,19 +62,19 @@ impl Section {
     /// What it is called.
     pub fn label(self) -> &'static str {
         match self {
-            Self::Members => "Members",
-            Self::Invitations => "Invitations",
-            Self::Teams => "Teams",
-            Self::OrgRoles => "Org roles",
-            Self::SingleSignOn => "Single sign-on",
-            Self::Projects => "Projects",
-            Self::Clusters => "Clusters",
-            Self::Actions => "Actions",
-            Self::Tokens => "API tokens",
-            Self::ServiceAccounts => "Service accounts",
-            Self::Webhooks => "Webhooks",
-            Self::Email => "Email",
-            Self::Organization => "Organization",
+            Self::Members => t!(settings.members),
+            Self::Invitations => t!(settings.invitations),
+            Self::Teams => t!(settings.teams),
+            Self::OrgRoles => t!(settings.org_roles),
+            Self::SingleSignOn => t!(settings.single_sign_on),
+            Self::Projects => t!(settings.projects),
+            Self::Clusters => t!(settings.clusters),
+            Self::Actions => t!(settings.actions),
+            Self::Tokens => t!(settings.tokens),
+            Self::ServiceAccounts => t!(settings.service_accounts),
+            Self::Webhooks => t!(settings.webhooks),
+            Self::Email => t!(settings.email),
+            Self::Organization => t!(settings.organization),
         }
     }
 
@@ -119,19 +119,19 @@ impl Section {
     /// What there is to do in it.
     pub fn says(self) -> &'static str {
         match self {
-            Self::Members => "People, with their teams and org roles.",
-            Self::Invitations => "Invite people to your organization.",
-            Self::Teams => "Groups that can be required to approve.",
-            Self::OrgRoles => "Roles that give members permissions.",
-            Self::SingleSignOn => "Who can join, what groups give, and SCIM.",
-            Self::Projects => "What you deploy, and the environments you deploy to.",
-            Self::Clusters => "Kubernetes clusters your environments run on.",
-            Self::Actions => "What can require approval. Add your own, such as Terraform.",
-            Self::Tokens => "Let pipelines open and run requests.",
-            Self::ServiceAccounts => "Let pipelines act without a person's token.",
-            Self::Webhooks => "Send events to Slack and other tools.",
-            Self::Email => "Email delivery status.",
-            Self::Organization => "Name, time zone, and when requests expire.",
+            Self::Members => t!(settings.members_description),
+            Self::Invitations => t!(settings.invitations_description),
+            Self::Teams => t!(settings.teams_description),
+            Self::OrgRoles => t!(settings.org_roles_description),
+            Self::SingleSignOn => t!(settings.single_sign_on_description),
+            Self::Projects => t!(settings.projects_description),
+            Self::Clusters => t!(settings.clusters_description),
+            Self::Actions => t!(settings.actions_description),
+            Self::Tokens => t!(settings.tokens_description),
+            Self::ServiceAccounts => t!(settings.service_accounts_description),
+            Self::Webhooks => t!(settings.webhooks_description),
+            Self::Email => t!(settings.email_description),
+            Self::Organization => t!(settings.organization_description),
         }
     }
 }

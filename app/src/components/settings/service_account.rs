@@ -3,6 +3,7 @@
 use governance::wire::directory::{TeamView, TokenScope};
 use governance::wire::service_accounts::ServiceAccountBody;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::Typed;
 use crate::kit::{CheckboxGroup, Choice, Field, Select, TextInput};
@@ -24,20 +25,20 @@ pub fn ServiceAccountFields(
     view! {
         <Field
             name="name"
-            label="Name"
-            hint="What acts, such as “Shop deployments”. Shown on requests and in the audit log."
+            label=t!(service_accounts.name)
+            hint=t!(service_accounts.name_hint)
             required=true
             error=form.error("name")
         >
             <TextInput value=name autocomplete="off" />
         </Field>
-        <Field name="team" label="Team in charge" hint="Whom to ask about it. Optional." error=form.error("team")>
-            <Select choices=teams selected=team blank="None" />
+        <Field name="team" label=t!(service_accounts.team) hint=t!(service_accounts.team_hint) error=form.error("team")>
+            <Select choices=teams selected=team blank=t!(settings.none) />
         </Field>
         <CheckboxGroup
             name="scopes[]"
-            legend="Scopes"
-            hint="What its pipelines can do. They need the first three."
+            legend=t!(service_accounts.scopes)
+            hint=t!(service_accounts.scopes_hint)
             required=true
             choices=scopes
             selected=form.values("scopes", &stored.scopes)

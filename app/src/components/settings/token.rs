@@ -3,6 +3,7 @@
 use governance::ids::MemberId;
 use governance::wire::directory::{EnvironmentView, TokenScope, TokenView};
 use leptos::prelude::*;
+use words::view;
 
 use super::KeepPrevious;
 use crate::form::{self, Once};
@@ -11,11 +12,17 @@ use crate::moment::Moment;
 use crate::server_functions::tokens::{RevokeToken, RotateToken};
 
 /// The fields of the form that rotates a token, as the reader knows them.
-pub const ROTATE_LABELS: [(&str, &str); 2] = [("keepPreviousHours", "Previous secret"), ("expiresInDays", "Expires")];
+pub const ROTATE_LABELS: [(&str, &str); 2] =
+    [("keepPreviousHours", t!(tokens.keep_previous_in_errors)), ("expiresInDays", t!(tokens.expires))];
 
 /// After how many days a token can expire.
 pub fn lives() -> Vec<Choice> {
-    let lives = [("7", "In 7 days"), ("30", "In 30 days"), ("90", "In 90 days"), ("365", "In 1 year")];
+    let lives = [
+        ("7", t!(tokens.in_one_week)),
+        ("30", t!(tokens.in_one_month)),
+        ("90", t!(tokens.in_three_months)),
+        ("365", t!(tokens.in_one_year)),
+    ];
     lives.into_iter().map(|(days, label)| Choice::new(days, label)).collect()
 }
 
@@ -36,27 +43,30 @@ pub fn TokenRow(
     back: String,
 ) -> impl IntoView {
     let scopes = scopes_in_words(&token.scopes);
-    let used = token
-        .last_used_at
-        .map_or_else(|| view! { <span class="text-muted">"Never"</span> }.into_any(), |at| moment.distance(at));
+    let used = token.last_used_at.map_or_else(
+        || view! { <span class="text-muted">{t!(tokens.never_used)}</span> }.into_any(),
+        |at| moment.distance(at),
+    );
     let gone = token.revoked_at.is_some() || token.expires_at.is_some_and(|at| at <= moment.now);
     let ends = match (token.revoked_at, token.expires_at) {
         (Some(at), _) => {
-            view! { <Badge plain=true icon=Glyph::Ban>"Revoked"</Badge> " " {moment.distance(at)} }.into_any()
+            view! { <Badge plain=true icon=Glyph::Ban>{t!(tokens.revoked)}</Badge> " " {moment.distance(at)} }
+                .into_any()
         }
         (None, Some(at)) if gone => {
-            view! { <Badge plain=true icon=Glyph::Hourglass>"Expired"</Badge> " " {moment.distance(at)} }.into_any()
+            view! { <Badge plain=true icon=Glyph::Hourglass>{t!(tokens.expired)}</Badge> " " {moment.distance(at)} }
+                .into_any()
         }
         (None, Some(at)) => moment.distance(at),
-        (None, None) => "Never".into_any(),
+        (None, None) => t!(tokens.never_expires).into_any(),
     };
     let previous = token.previous_until.filter(|until| !gone && *until > moment.now).map(|until| {
         let used = match token.previous_used_at {
-            Some(at) => view! { "Last used " {moment.distance(at)} "." }.into_any(),
-            None => "Not used since the rotation.".into_any(),
+            Some(at) => view! { {rich!(tokens.previous_used, when = moment.distance(at))} }.into_any(),
+            None => t!(tokens.previous_unused).into_any(),
         };
         view! {
-            <p class="text-sm text-muted">"Rotated. The previous secret is valid until " {moment.both(until)} ". " {used}</p>
+            <p class="text-sm text-muted">{rich!(tokens.previous_valid, until = moment.both(until), usage = used)}</p>
         }
     });
     let may_rotate = token.pipeline.is_none() && (token.owner.id == reader.0 || !back.is_empty());
@@ -64,19 +74,19 @@ pub fn TokenRow(
         .then(|| view! { <Rotate token=token.clone() again=previous.is_some() back=back.clone() /> });
     let revoke = (!gone).then(|| view! { <Revoke id=token.id.to_string() name=token.name.clone() back /> });
     let known_by = match &token.pipeline {
-        Some(pipeline) => format!("Jobs at {}", pipeline.host.title()).into_any(),
+        Some(pipeline) => t!(tokens.pipeline_jobs, host = pipeline.host.title()).into_any(),
         None => view! { <Code>{token.prefix} "…"</Code> }.into_any(),
     };
     view! {
         <Row>
             <Cell>
                 <p class="cell-title">{token.name}</p>
-                <p class="text-sm text-muted">{known_by} " of " {token.owner.name}</p>
+                <p class="text-sm text-muted">{rich!(tokens.owned_by, token = known_by, owner = token.owner.name)}</p>
                 {previous}
             </Cell>
-            <Cell label="Scopes"><span class="text-sm text-muted">{scopes}</span></Cell>
-            <Cell label="Last used">{used}</Cell>
-            <Cell label="Expires">{ends}</Cell>
+            <Cell label=t!(tokens.scopes)><span class="text-sm text-muted">{scopes}</span></Cell>
+            <Cell label=t!(tokens.last_used)>{used}</Cell>
+            <Cell label=t!(tokens.expires)>{ends}</Cell>
             <Cell actions=true>{rotate} {revoke}</Cell>
         </Row>
     }
@@ -87,23 +97,23 @@ fn Rotate(token: TokenView, again: bool, back: String) -> impl IntoView {
     let TokenView { id, name, .. } = token;
     let dialog = format!("rotate-{id}");
     view! {
-        <Button opens=dialog.clone() size=Size::Small label=format!("Rotate {name}")>"Rotate…"</Button>
-        <Dialog id=dialog.clone() title=format!("Rotate the secret of {name}?")>
+        <Button opens=dialog.clone() size=Size::Small label=t!(tokens.rotate_label, name)>{t!(tokens.rotate)}</Button>
+        <Dialog id=dialog.clone() title=t!(tokens.rotate_title, name)>
             <p class="text-start whitespace-normal text-muted">
-                "You'll see the new secret once. Update your pipeline while the current one is still valid."
-                {again.then_some(" The one before it stops working now.")}
+                {t!(tokens.rotate_text)}
+                {again.then_some(t!(tokens.rotate_again))}
             </p>
             <Form action={form::action::<RotateToken>()}>
                 <input type="hidden" name="id" value=id.to_string() />
                 {given(back).map(|back| view! { <input type="hidden" name="back" value=back /> })}
                 <Once />
-                <KeepPrevious id=format!("keep-{id}") label="The current secret stays valid for" />
-                <Field name="expiresInDays" id=format!("expires-{id}") label="The token expires">
-                    <Select choices=lives() blank="Keep current date" />
+                <KeepPrevious id=format!("keep-{id}") label=t!(tokens.keep_previous) />
+                <Field name="expiresInDays" id=format!("expires-{id}") label=t!(tokens.new_expiry)>
+                    <Select choices=lives() blank=t!(tokens.keep_expiry) />
                 </Field>
                 <div class="dialog-footer">
-                    <Button closes=dialog variant=Variant::Ghost>"Cancel"</Button>
-                    <Button variant=Variant::Primary>"Rotate secret"</Button>
+                    <Button closes=dialog variant=Variant::Ghost>{t!(settings.cancel)}</Button>
+                    <Button variant=Variant::Primary>{t!(tokens.rotate_confirm)}</Button>
                 </div>
             </Form>
         </Dialog>
@@ -114,17 +124,17 @@ fn Rotate(token: TokenView, again: bool, back: String) -> impl IntoView {
 fn Revoke(id: String, name: String, back: String) -> impl IntoView {
     let dialog = format!("revoke-{id}");
     view! {
-        <Button opens=dialog.clone() size=Size::Small variant=Variant::DangerQuiet label=format!("Revoke {name}")>"Revoke…"</Button>
-        <Dialog id=dialog.clone() title=format!("Revoke the token {name}?")>
+        <Button opens=dialog.clone() size=Size::Small variant=Variant::DangerQuiet label=t!(tokens.revoke_label, name)>{t!(tokens.revoke)}</Button>
+        <Dialog id=dialog.clone() title=t!(tokens.revoke_title, name)>
             <p class="text-start whitespace-normal text-muted">
-                "Anything that uses this token stops working. You can't undo this. Its requests stay."
+                {t!(tokens.revoke_text)}
             </p>
             <Form action={form::action::<RevokeToken>()}>
                 <input type="hidden" name="id" value=id />
                 {given(back).map(|back| view! { <input type="hidden" name="back" value=back /> })}
                 <div class="dialog-footer">
-                    <Button closes=dialog variant=Variant::Ghost>"Cancel"</Button>
-                    <Button variant=Variant::Danger>"Revoke token"</Button>
+                    <Button closes=dialog variant=Variant::Ghost>{t!(settings.cancel)}</Button>
+                    <Button variant=Variant::Danger>{t!(tokens.revoke_confirm)}</Button>
                 </div>
             </Form>
         </Dialog>

@@ -6,6 +6,7 @@ use governance::wire::directory::{ClusterView, EnvironmentView};
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use service::directory::{clusters, environments, members};
+use words::view;
 
 use crate::components::policies::WaitingChange;
 use crate::components::settings::{
@@ -61,39 +62,36 @@ fn body(shown: Shown) -> impl IntoView {
     let between = vec![Crumb::new(project.name.clone(), format!("/settings/projects/{}", project.id))];
     let title = format!("{} / {}", project.name, environment.name);
     let frozen = environment.freeze.is_some();
-    let badges = frozen.then(|| view! { <Badge tone=Tone::Info icon=Glyph::Snowflake>"Frozen"</Badge> });
+    let badges =
+        frozen.then(|| view! { <Badge tone=Tone::Info icon=Glyph::Snowflake>{t!(environments.frozen)}</Badge> });
     let gates = format!("/resources/environment/{}", environment.id);
-    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>"View policies"</LinkButton> };
+    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
     let freeze = if frozen { form::of::<UnfreezeEnvironment>() } else { form::of::<FreezeEnvironment>() };
     let freeze = Typed::new(freeze);
     let about = if may {
         let may_regardless = viewer.may(Permission::PoliciesManage);
         view! { <EditEnvironment environment=environment.clone() clusters may_regardless /> }.into_any()
     } else {
-        let cluster = environment.cluster.as_ref().map_or("None", |cluster| &cluster.name).to_owned();
+        let cluster = environment.cluster.as_ref().map_or(t!(settings.none), |cluster| &cluster.name).to_owned();
         let labels = labels_in_words(&environment.labels, &environment.inherited_labels);
         view! {
             <Card>
                 <Facts>
-                    <Fact term="Hosting cluster">{cluster}</Fact>
-                    <Fact term="Labels">{labels}</Fact>
+                    <Fact term=t!(environments.cluster)>{cluster}</Fact>
+                    <Fact term=t!(settings.labels)>{labels}</Fact>
                 </Facts>
             </Card>
         }
         .into_any()
     };
     let end = may.then(|| {
-        let text = if frozen {
-            "Unfreeze this environment and unbind its policies first. Requests and the audit log stay."
-        } else {
-            "Unbind its policies first. Requests and the audit log stay."
-        };
+        let text = if frozen { t!(environments.delete_text_frozen) } else { t!(environments.delete_text) };
         view! {
             <Destructive
                 id="delete"
-                title="Delete environment"
+                title=t!(environments.delete_title)
                 text
-                question=format!("Delete {} / {}?", environment.project.name, environment.name)
+                question=t!(environments.delete_question, project = environment.project.name, name = environment.name)
                 action={form::action::<DeleteEnvironment>()}
                 target=environment.id.to_string()
             />
@@ -109,7 +107,7 @@ fn body(shown: Shown) -> impl IntoView {
             actions=Some(actions.into_any())
         >
             {waiting.map(|request| view! { <WaitingChange request /> })}
-            <ErrorSummary title="The environment wasn't deleted" errors={form::of::<DeleteEnvironment>().problems(&[])} />
+            <ErrorSummary title=t!(environments.not_deleted) errors={form::of::<DeleteEnvironment>().problems(&[])} />
             <FreezeCard environment frozen_by form=freeze may moment />
             {about}
             {end}
@@ -126,13 +124,9 @@ fn EditEnvironment(
 ) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateEnvironment>());
     let cluster = environment.cluster.map(|cluster| cluster.id.to_string()).unwrap_or_default();
-    let description = if may_regardless {
-        ""
-    } else {
-        "If policies apply here, you also need the permission policies.manage to change these."
-    };
+    let description = if may_regardless { "" } else { t!(environments.needs_permission) };
     view! {
-        <Card title="Environment" description>
+        <Card title=t!(environments.edit_title) description>
             <Form action={form::action::<UpdateEnvironment>()}>
                 <ErrorSummary errors=form.problems(&ENVIRONMENT_LABELS) />
                 <input type="hidden" name="id" value=environment.id.to_string() />
@@ -145,7 +139,7 @@ fn EditEnvironment(
                     cluster
                     clusters
                 />
-                <div class="actions"><Button>"Save environment"</Button></div>
+                <div class="actions"><Button>{t!(environments.save)}</Button></div>
             </Form>
         </Card>
     }

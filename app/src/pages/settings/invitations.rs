@@ -7,6 +7,7 @@ use service::System;
 use service::accounts::invitations;
 use service::directory::{members, org_roles, teams};
 use service::page::Seek;
+use words::view;
 
 use super::reader_with;
 use crate::components::ShownOnce;
@@ -18,7 +19,8 @@ use crate::server_functions::invitations::{InviteMember, RevokeInvitation};
 use crate::session::{Viewer, system};
 use crate::{Refused, form, page};
 
-const LABELS: [(&str, &str); 3] = [("email", "Email address"), ("orgRoles", "Org roles"), ("teams", "Teams")];
+const LABELS: [(&str, &str); 3] =
+    [("email", t!(invitations.email)), ("orgRoles", t!(invitations.org_roles)), ("teams", t!(invitations.teams))];
 
 struct Shown {
     viewer: Viewer,
@@ -65,26 +67,21 @@ async fn deactivated(system: &System, viewer: &Viewer) -> Result<Option<MemberVi
 fn body(shown: Shown) -> impl IntoView {
     let Shown { viewer, invitations, teams, roles, deactivated, mail, moment } = shown;
     let deactivated = deactivated.map(|member| {
-        let title = format!("{} is deactivated", member.name);
+        let title = t!(invitations.deactivated_title, name = member.name);
         view! {
             <Notice tone=Tone::Info title>
-                <a class="link" href=format!("/settings/members/{}", member.id)>"Reactivate this member"</a>
+                <a class="link" href=format!("/settings/members/{}", member.id)>{t!(invitations.reactivate)}</a>
             </Notice>
         }
     });
-    let text = if mail {
-        "They get a link by email. Send them this one, privately, if it doesn't arrive. The first person who opens it \
-         can join. You won't see it again."
-    } else {
-        "Send this link to them privately. The first person who opens it can join. You won't see it again."
-    };
+    let text = if mail { t!(invitations.link_text_by_email) } else { t!(invitations.link_text) };
     let address = form::secret().map(|secret| {
         view! {
             <ShownOnce
-                title="Invitation link"
+                title=t!(invitations.link_title)
                 text
                 secret
-                copy="Copy link"
+                copy=t!(invitations.copy_link)
             />
         }
     });
@@ -92,7 +89,7 @@ fn body(shown: Shown) -> impl IntoView {
         <SettingsFrame viewer section=Section::Invitations description=Section::Invitations.says()>
             {address}
             <ErrorSummary
-                title="The invitation wasn't revoked"
+                title=t!(invitations.not_revoked)
                 errors={form::of::<RevokeInvitation>().problems(&[])}
             />
             {deactivated}
@@ -109,20 +106,17 @@ fn InviteCard(teams: Vec<TeamView>, roles: Vec<OrgRoleView>, mail: bool) -> impl
     let usual = roles.iter().filter(|role| role.built_in && role.name == "member");
     let with_roles = usual.map(|role| role.id.to_string()).collect();
     let email = form.value("email", "");
-    let description = if mail {
-        "They get a link by email. It works once and expires in 7 days."
-    } else {
-        "Creates a link for you to share. It works once and expires in 7 days."
-    };
+    let description =
+        if mail { t!(invitations.invite_description_by_email) } else { t!(invitations.invite_description) };
     view! {
-        <Card title="Invite someone" description>
+        <Card title=t!(invitations.invite_title) description>
             <Form action={form::action::<InviteMember>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <Once />
                 <Field
                     name="email"
-                    label="Email address"
-                    hint="They'll use this to log in."
+                    label=t!(invitations.email)
+                    hint=t!(invitations.email_hint)
                     required=true
                     error=form.error("email")
                 >
@@ -130,7 +124,7 @@ fn InviteCard(teams: Vec<TeamView>, roles: Vec<OrgRoleView>, mail: bool) -> impl
                 </Field>
                 <MembershipFields form with_roles teams roles />
                 <div class="actions">
-                    <Button variant=Variant::Primary icon=Glyph::UserPlus>"Invite"</Button>
+                    <Button variant=Variant::Primary icon=Glyph::UserPlus>{t!(invitations.invite)}</Button>
                 </div>
             </Form>
         </Card>

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use service::directory::environments;
+use words::view;
 
 use crate::components::ShownOnce;
 use crate::components::settings::run_example;
@@ -36,15 +37,15 @@ pub(super) fn MadeTokenCard(made: MadeToken) -> impl IntoView {
     let MadeToken { secret, example } = made;
     view! {
         <ShownOnce
-            title="The token's new secret"
-            text="Save this secret in your pipeline now. You won't see it again."
+            title=t!(tokens.secret_title)
+            text=t!(tokens.secret_text)
             secret
-            copy="Copy secret"
+            copy=t!(tokens.copy_secret)
         >
             <div class="grid gap-2">
-                <p class="field-label">"Try the token"</p>
-                <CodeBlock label="Example of a command that waits for approval" text=example />
-                <p class="field-hint">"With the command " <a class="link" href="/docs/cli">"countersign"</a> "."</p>
+                <p class="field-label">{t!(tokens.try_title)}</p>
+                <CodeBlock label=t!(tokens.try_example) text=example />
+                <p class="field-hint">{rich!(tokens.try_hint, link = <a class="link" href="/docs/cli">"countersign"</a>)}</p>
             </div>
         </ShownOnce>
     }

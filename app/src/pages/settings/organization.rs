@@ -1,11 +1,11 @@
 //! `/settings/organization`.
 
-use governance::policy::quorum::count_of;
 use governance::wire::directory::OrganizationView;
 use governance::{Permission, Superseding};
 use leptos::prelude::*;
 use service::directory::organization;
 use service::{break_glass, retention};
+use words::view;
 
 use crate::components::break_glass::{LimitsCard, LimitsForm};
 use crate::components::settings::{RetentionCard, RetentionForm, Section, SettingsFrame};
@@ -34,7 +34,8 @@ pub fn OrganizationPage() -> impl IntoView {
         },
         |(viewer, organization, limits, retention)| {
             let gates = format!("/resources/organization/{}", organization.id);
-            let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>"View policies"</LinkButton> };
+            let actions =
+                view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
             let content = if viewer.may(Permission::OrganizationManage) {
                 view! { <EditOrganization organization /> <LimitsForm limits /> <RetentionForm retention /> }.into_any()
             } else {
@@ -57,19 +58,23 @@ pub fn OrganizationPage() -> impl IntoView {
 
 #[component]
 fn OrganizationFacts(organization: OrganizationView) -> impl IntoView {
-    let hours = |hours: i64| count_of(usize::try_from(hours).unwrap_or_default(), "hour");
-    let second_factor = if organization.require_second_factor { "Required" } else { "Optional" };
+    let hours = |count: i64| t!(organization.hours, count);
+    let second_factor = if organization.require_second_factor {
+        t!(organization.second_factor_required)
+    } else {
+        t!(organization.second_factor_optional)
+    };
     view! {
         <Card>
             <Facts>
-                <Fact term="Name">{organization.name}</Fact>
-                <Fact term="Slug"><Code>{organization.slug}</Code></Fact>
-                <Fact term="Time zone">{organization.timezone}</Fact>
-                <Fact term="Time zone data">{governance::zone::edition()}</Fact>
-                <Fact term="Requests expire after">{hours(organization.request_ttl_hours)}</Fact>
-                <Fact term="Approvals expire after">{hours(organization.approval_ttl_hours)}</Fact>
-                <Fact term="Newer requests for the same">{meaning(organization.superseding).0}</Fact>
-                <Fact term="Second factor">{second_factor}</Fact>
+                <Fact term=t!(organization.name)>{organization.name}</Fact>
+                <Fact term=t!(organization.slug)><Code>{organization.slug}</Code></Fact>
+                <Fact term=t!(organization.time_zone)>{organization.timezone}</Fact>
+                <Fact term=t!(organization.time_zone_data)>{governance::zone::edition()}</Fact>
+                <Fact term=t!(organization.request_expiry)>{hours(organization.request_ttl_hours)}</Fact>
+                <Fact term=t!(organization.approval_expiry)>{hours(organization.approval_ttl_hours)}</Fact>
+                <Fact term=t!(organization.superseding_term)>{meaning(organization.superseding).0}</Fact>
+                <Fact term=t!(organization.second_factor)>{second_factor}</Fact>
             </Facts>
         </Card>
     }
@@ -78,10 +83,8 @@ fn OrganizationFacts(organization: OrganizationView) -> impl IntoView {
 /// What becomes of older requests, in a few words and in a sentence.
 fn meaning(superseding: Superseding) -> (&'static str, &'static str) {
     match superseding {
-        Superseding::Mark => {
-            ("Mark older ones as superseded", "They stay open. Approvers must confirm that they want the older one.")
-        }
-        Superseding::Cancel => ("Cancel older ones", "Only the newest stays open. Older ones link to it."),
+        Superseding::Mark => (t!(organization.mark_older), t!(organization.mark_older_hint)),
+        Superseding::Cancel => (t!(organization.cancel_older), t!(organization.cancel_older_hint)),
     }
 }
 
@@ -89,11 +92,11 @@ fn meaning(superseding: Superseding) -> (&'static str, &'static str) {
 fn EditOrganization(organization: OrganizationView) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateOrganization>());
     let labels = [
-        ("name", "Name"),
-        ("timezone", "Time zone"),
-        ("requestTtlHours", "Requests expire after"),
-        ("approvalTtlHours", "Approvals expire after"),
-        ("superseding", "Newer requests"),
+        ("name", t!(organization.name)),
+        ("timezone", t!(organization.time_zone)),
+        ("requestTtlHours", t!(organization.request_expiry)),
+        ("approvalTtlHours", t!(organization.approval_expiry)),
+        ("superseding", t!(organization.superseding_in_errors)),
     ];
     let (waits, lasts) = (organization.request_ttl_hours.to_string(), organization.approval_ttl_hours.to_string());
     let (waits, lasts) = (form.value("requestTtlHours", &waits), form.value("approvalTtlHours", &lasts));
@@ -110,8 +113,8 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                 <FormRow>
                     <Field
                         name="name"
-                        label="Name"
-                        hint=format!("The slug {} can't change, because links can use it.", organization.slug)
+                        label=t!(organization.name)
+                        hint=t!(organization.name_hint, slug = organization.slug)
                         required=true
                         error=form.error("name")
                     >
@@ -119,11 +122,8 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                     </Field>
                     <Field
                         name="timezone"
-                        label="Time zone"
-                        hint=format!(
-                            "For policy schedules and times on pages. Time zone data: {}.",
-                            governance::zone::edition(),
-                        )
+                        label=t!(organization.time_zone)
+                        hint=t!(organization.time_zone_hint, edition = governance::zone::edition())
                         error=form.error("timezone")
                     >
                         <TextInput value=zone autocomplete="off" attr:list=ZONES />
@@ -133,8 +133,8 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                 <FormRow>
                     <Field
                         name="requestTtlHours"
-                        label="Requests expire after (hours)"
-                        hint="How long requests wait for approval. 168 hours is one week."
+                        label=t!(organization.request_expiry_label)
+                        hint=t!(organization.request_expiry_hint)
                         required=true
                         error=form.error("requestTtlHours")
                     >
@@ -142,8 +142,8 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                     </Field>
                     <Field
                         name="approvalTtlHours"
-                        label="Approvals expire after (hours)"
-                        hint="How long you can run a request after it's approved."
+                        label=t!(organization.approval_expiry_label)
+                        hint=t!(organization.approval_expiry_hint)
                         required=true
                         error=form.error("approvalTtlHours")
                     >
@@ -152,7 +152,7 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                 </FormRow>
                 <RadioGroup
                     name="superseding"
-                    legend="When a newer request has the same action and target"
+                    legend=t!(organization.superseding_legend)
                     choices=choices.to_vec()
                     selected=superseding
                     layout=ChoiceLayout::Cards
@@ -160,11 +160,11 @@ fn EditOrganization(organization: OrganizationView) -> impl IntoView {
                 />
                 <Checkbox
                     name="requireSecondFactor"
-                    label="Members need a passkey or an authenticator app"
-                    hint="Those without one are asked to add it before they can go on. API tokens keep working."
+                    label=t!(organization.second_factor_label)
+                    hint=t!(organization.second_factor_hint)
                     checked=form.chosen("requireSecondFactor", "true", organization.require_second_factor)
                 />
-                <div class="actions"><Button variant=Variant::Primary>"Save organization"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(organization.save)}</Button></div>
             </Form>
         </Card>
     }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::settings::Section;
 use crate::kit::{Icon, PageHeader};
@@ -15,9 +16,9 @@ pub fn SettingsPage() -> impl IntoView {
         let cards: Vec<_> =
             Section::open_to(&viewer.permissions).map(|section| view! { <SectionCard section /> }).collect();
         view! {
-            <Title text="Settings" />
+            <Title text=t!(settings.title) />
             <div class="page">
-                <PageHeader title="Settings" description="Manage people, access and integrations." />
+                <PageHeader title=t!(settings.title) description=t!(settings.description) />
                 <ul class="grid gap-3 sm:grid-cols-2 lg:grid-cols-3">{cards}</ul>
             </div>
         }

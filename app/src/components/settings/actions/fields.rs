@@ -4,6 +4,7 @@ use governance::Scope;
 use governance::action::{ActionBody, ActionType, Risk};
 use governance::letters::capital;
 use leptos::prelude::*;
+use words::view;
 
 use super::HeadlineExample;
 use crate::components::policies::scope::title;
@@ -19,14 +20,14 @@ pub const ACTION_FORM: &str = "own-action";
 
 /// The fields with their labels, in the order of the form.
 pub const ACTION_LABELS: [(&str, &str); 8] = [
-    ("key", "Key"),
-    ("name", "Name"),
-    ("verb", "Verb"),
-    ("description", "Description"),
-    ("targets", "Targets"),
-    ("risk", "Risk"),
-    ("type", "Type"),
-    ("payloadSchema", "Payload schema"),
+    ("key", t!(own_actions.key)),
+    ("name", t!(own_actions.name)),
+    ("verb", t!(own_actions.verb)),
+    ("description", t!(own_actions.description_label)),
+    ("targets", t!(own_actions.targets)),
+    ("risk", t!(own_actions.risk)),
+    ("type", t!(own_actions.kind)),
+    ("payloadSchema", t!(own_actions.schema)),
 ];
 
 /// How long the example waits for the next key, in milliseconds.
@@ -57,8 +58,8 @@ pub fn ActionFields(
         view! {
             <Field
                 name="key"
-                label="Key"
-                hint="Used by your pipelines. You can't change it later."
+                label=t!(own_actions.key)
+                hint=t!(own_actions.key_hint)
                 required=true
                 error=form.error("key")
             >
@@ -82,18 +83,18 @@ pub fn ActionFields(
     view! {
         <FormRow>
             {key}
-            <Field name="name" label="Name" hint="Optional. Defaults to the key in words." error=form.error("name")>
-                <TextInput value=name placeholder="Terraform Apply" autocomplete="off" />
+            <Field name="name" label=t!(own_actions.name) hint=t!(own_actions.name_hint) error=form.error("name")>
+                <TextInput value=name placeholder=t!(own_actions.name_example) autocomplete="off" />
             </Field>
         </FormRow>
         <div class="grid gap-1">
             <Field
                 name="verb"
-                label="Verb"
-                hint="Optional. Begins the title of each request, before the target."
+                label=t!(own_actions.verb)
+                hint=t!(own_actions.verb_hint)
                 error=form.error("verb")
             >
-                <TextInput value=verb placeholder="Apply Terraform plan to" autocomplete="off" />
+                <TextInput value=verb placeholder=t!(own_actions.verb_example) autocomplete="off" />
             </Field>
             <FormAnswer
                 form=ACTION_FORM
@@ -104,47 +105,47 @@ pub fn ActionFields(
                 <p class="text-sm" aria-live="polite"><HeadlineExample action=typed /></p>
             </FormAnswer>
         </div>
-        <Field name="description" label="Description" hint="Optional. Shown to approvers." error=form.error("description")>
+        <Field name="description" label=t!(own_actions.description_label) hint=t!(own_actions.description_hint) error=form.error("description")>
             <TextArea rows=2 value=description />
         </Field>
         <CheckboxGroup
             name="targets[]"
-            legend="Targets"
+            legend=t!(own_actions.targets)
             layout=ChoiceLayout::Inline
             required=true
             choices=targets
             selected=chosen
-            hint="Choose only what you need. Policies of an environment don't cover requests for its whole project."
+            hint=t!(own_actions.targets_hint)
             error=form.error("targets")
         />
         <RadioGroup
             name="risk"
-            legend="Risk"
+            legend=t!(own_actions.risk)
             layout=ChoiceLayout::Inline
             choices=risks
             selected=form.value("risk", &stored.risk)
             error=form.error("risk")
         />
-        <Field name="type" label="Type" hint="Used by the inbox filter." error=form.error("type")>
+        <Field name="type" label=t!(own_actions.kind) hint=t!(own_actions.kind_hint) error=form.error("type")>
             <Select choices=kinds selected=form.value("type", &stored.kind) />
         </Field>
         <Checkbox
             name="blockedByFreeze"
-            label="Blocked by a freeze"
-            hint="Requests are refused while the environment is frozen."
+            label=t!(own_actions.blocked_by_freeze)
+            hint=t!(own_actions.blocked_by_freeze_hint)
             checked=form.chosen("blockedByFreeze", "true", stored.blocked_by_freeze == Some(true))
         />
         <Checkbox
             name="replacesOlder"
-            label="Newer requests replace older ones"
-            hint="Choose this if only the latest request for a target counts, as with a deployment."
+            label=t!(own_actions.replaces_older)
+            hint=t!(own_actions.replaces_older_hint)
             checked=form.chosen("replacesOlder", "true", stored.replaces_older == Some(true))
         />
-        <Disclosure summary="Payload schema" open=has_schema>
+        <Disclosure summary=t!(own_actions.schema) open=has_schema>
             <Field
                 name="payloadSchema"
-                label="JSON Schema"
-                hint="Optional. Requests need a payload in JSON that matches it."
+                label=t!(own_actions.schema_label)
+                hint=t!(own_actions.schema_hint)
                 error=form.error("payloadSchema")
             >
                 <TextArea rows=8 mono=true value=schema placeholder=SCHEMA />

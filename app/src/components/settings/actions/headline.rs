@@ -2,6 +2,7 @@
 
 use governance::action::ActionBody;
 use leptos::prelude::*;
+use words::view;
 
 use crate::actions::example_target;
 
@@ -11,8 +12,8 @@ pub fn HeadlineExample(action: ActionBody) -> impl IntoView {
     match action.check() {
         Ok(action) => {
             let headline = action.definition.headline(example_target(&action.definition.targets));
-            view! { "Requests read: " <strong>{headline}</strong> }.into_any()
+            view! { {rich!(own_actions.headline_preview, headline = <strong>{headline}</strong>)} }.into_any()
         }
-        Err(_) => "Enter a key to see how requests read.".into_any(),
+        Err(_) => t!(own_actions.headline_needs_key).into_any(),
     }
 }

@@ -2,6 +2,7 @@
 
 use governance::action::{Actions, Definition, ready_made};
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::requests::marks::RiskBadge;
 use crate::form;
@@ -19,10 +20,10 @@ pub fn ReadyActions(
     if rows.is_empty() {
         return None;
     }
-    let columns = vec![Column::text("Action"), Column::actions("Switch on")];
+    let columns = vec![Column::text(t!(own_actions.action)), Column::actions(t!(own_actions.switch_on))];
     Some(view! {
-        <Card title="Ready-made actions" description="Switch on what you use. You can change them later." flush=true>
-            <Table caption="Ready-made actions" columns>{rows}</Table>
+        <Card title=t!(own_actions.ready_title) description=t!(own_actions.ready_description) flush=true>
+            <Table caption=t!(own_actions.ready_title) columns>{rows}</Table>
         </Card>
     })
 }
@@ -44,7 +45,7 @@ fn row(ready: Definition) -> impl IntoView {
             <Cell actions=true>
                 <Form action={form::action::<SwitchOnAction>()} bare=true>
                     <input type="hidden" name="key" value=action.to_string() />
-                    <Button size=Size::Small icon=Glyph::Plus>"Switch on"<VisuallyHidden>{which}</VisuallyHidden></Button>
+                    <Button size=Size::Small icon=Glyph::Plus>{t!(own_actions.switch_on)}<VisuallyHidden>{which}</VisuallyHidden></Button>
                 </Form>
             </Cell>
         </Row>

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use governance::wire::actions::ActionView;
 use governance::{Action, Permission};
 use leptos::prelude::*;
+use words::view;
 
 use super::protect;
 use crate::actions::{page_of, targets_listed};
@@ -34,13 +35,16 @@ pub fn ActionsPage() -> impl IntoView {
 fn body(viewer: Viewer, protected: &BTreeMap<Action, usize>) -> impl IntoView + use<> {
     let may = viewer.may(Permission::PoliciesManage);
     let actions = may.then(|| {
-        view! { <LinkButton href="/settings/new-action" variant=Variant::Primary icon=Glyph::Plus>"New action"</LinkButton> }
+        view! { <LinkButton href="/settings/new-action" variant=Variant::Primary icon=Glyph::Plus>{t!(own_actions.new)}</LinkButton> }
     });
     let known = viewer.actions.clone();
     let (built_in, mut own): (Vec<_>, Vec<_>) = ActionView::all(&known).into_iter().partition(|one| one.built_in);
     own.sort_by_key(|action| action.archived);
     let table = |caption: &'static str, actions: Vec<ActionView>| {
-        let columns = ["Action", "Risk", "Target"].map(Column::text).into_iter().chain([Column::number("Policies")]);
+        let columns = [t!(own_actions.action), t!(own_actions.risk), t!(own_actions.target)]
+            .map(Column::text)
+            .into_iter()
+            .chain([Column::number(t!(own_actions.policies))]);
         let rows: Vec<_> = actions
             .into_iter()
             .map(|action| {
@@ -50,16 +54,16 @@ fn body(viewer: Viewer, protected: &BTreeMap<Action, usize>) -> impl IntoView + 
             .collect();
         view! { <Card title=caption flush=true><Table caption columns=columns.collect()>{rows}</Table></Card> }
     };
-    let own = (!own.is_empty()).then(|| table("Your actions", own));
-    let built_in = table("Built-in actions", built_in);
+    let own = (!own.is_empty()).then(|| table(t!(own_actions.your_actions), own));
+    let built_in = table(t!(own_actions.built_in_actions), built_in);
     view! {
         <SettingsFrame
             viewer
             section=Section::Actions
-            description="What requests can ask for, and policies can protect."
+            description=t!(own_actions.description)
             actions=actions.map(IntoAny::into_any)
         >
-            <ErrorSummary title="The action wasn't switched on" errors={form::of::<SwitchOnAction>().problems(&[])} />
+            <ErrorSummary title=t!(own_actions.not_switched_on) errors={form::of::<SwitchOnAction>().problems(&[])} />
             {own}
             {may.then(|| view! { <ReadyActions known /> })}
             {built_in}
@@ -70,10 +74,10 @@ fn body(viewer: Viewer, protected: &BTreeMap<Action, usize>) -> impl IntoView + 
 /// An action with how many policies protect it. That isn't known of an archived one.
 fn row(action: ActionView, policies: Option<usize>, may: bool) -> impl IntoView {
     let ActionView { key, name, risk, targets, built_in, archived, .. } = action;
-    let which = format!(" for {name}");
+    let which = t!(own_actions.create_policy_for, name);
     let policies = match policies {
         Some(0) if may && !built_in => {
-            view! { <a class="link" href=protect(key)>"Create policy"<VisuallyHidden>{which}</VisuallyHidden></a> }
+            view! { <a class="link" href=protect(key)>{t!(own_actions.create_policy)}<VisuallyHidden>{which}</VisuallyHidden></a> }
                 .into_any()
         }
         Some(policies) => policies.into_any(),
@@ -85,14 +89,14 @@ fn row(action: ActionView, policies: Option<usize>, may: bool) -> impl IntoView 
                 <div>
                     <div class="flex flex-wrap items-center gap-2">
                         <a class="cell-title" href=page_of(key)>{name}</a>
-                        {archived.then(|| view! { <Badge>"Archived"</Badge> })}
+                        {archived.then(|| view! { <Badge>{t!(own_actions.archived)}</Badge> })}
                     </div>
                     <Code>{key.to_string()}</Code>
                 </div>
             </Cell>
-            <Cell label="Risk"><RiskBadge risk brief=true /></Cell>
-            <Cell label="Target">{targets_listed(&targets)}</Cell>
-            <Cell label="Policies" number=true>{policies}</Cell>
+            <Cell label=t!(own_actions.risk)><RiskBadge risk brief=true /></Cell>
+            <Cell label=t!(own_actions.target)>{targets_listed(&targets)}</Cell>
+            <Cell label=t!(own_actions.policies) number=true>{policies}</Cell>
         </Row>
     }
 }

@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::settings::actions::{ACTION_FORM, ACTION_LABELS, ActionFields};
 use crate::components::settings::{Section, SettingsFrame};
@@ -17,14 +18,14 @@ pub fn NewActionPage() -> impl IntoView {
     page::inside(reader_with(Permission::PoliciesManage), |viewer| {
         let form = Typed::new(form::of::<CreateAction>());
         view! {
-            <SettingsFrame viewer section=Section::Actions title="New action">
+            <SettingsFrame viewer section=Section::Actions title=t!(own_actions.new)>
                 <Card>
                     <Form action={form::action::<CreateAction>()} id=ACTION_FORM>
                         <ErrorSummary errors=form.problems(&ACTION_LABELS) />
                         <ActionFields form />
                         <div class="actions">
-                            <Button variant=Variant::Primary>"Create action"</Button>
-                            <LinkButton href=Section::Actions.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                            <Button variant=Variant::Primary>{t!(own_actions.create)}</Button>
+                            <LinkButton href=Section::Actions.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

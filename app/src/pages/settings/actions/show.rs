@@ -6,6 +6,7 @@ use governance::wire::Ref;
 use governance::wire::actions::ActionView;
 use governance::{Action, Executor, Permission, Scope};
 use leptos::prelude::*;
+use words::view;
 
 use super::protect;
 use crate::actions::{example_target, targets_listed};
@@ -42,11 +43,11 @@ fn body(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView
     let description = if action.description.is_empty() { String::new() } else { sentence(&action.description) };
     let badges = view! {
         <RiskBadge risk=action.risk large=true />
-        {action.built_in.then(|| view! { <Badge large=true>"Built in"</Badge> })}
-        {archived.then(|| view! { <Badge large=true>"Archived"</Badge> })}
+        {action.built_in.then(|| view! { <Badge large=true>{t!(settings.built_in)}</Badge> })}
+        {archived.then(|| view! { <Badge large=true>{t!(own_actions.archived)}</Badge> })}
     };
     let actions = (may && !archived).then(|| {
-        view! { <LinkButton href=protect(key) icon=Glyph::ShieldCheck>"Create policy"</LinkButton> }
+        view! { <LinkButton href=protect(key) icon=Glyph::ShieldCheck>{t!(own_actions.create_policy)}</LinkButton> }
     });
     let stored = match key {
         Action::Custom(key) if may && !archived => viewer.actions.custom_action(key).map(ActionBody::of),
@@ -82,16 +83,16 @@ fn Meaning(
     editable: bool,
 ) -> impl IntoView {
     let protected = if policies.is_empty() && !action.archived {
-        "No policy. Requests are approved at once.".into_any()
+        t!(own_actions.unprotected).into_any()
     } else {
         view! { <Chips things=policies under="/approval-policies" /> }.into_any()
     };
     let details = (!editable).then(|| details(&action));
     view! {
         <Facts>
-            <Fact term="Key"><Code>{action.key.to_string()}</Code></Fact>
+            <Fact term=t!(own_actions.key)><Code>{action.key.to_string()}</Code></Fact>
             {details}
-            <Fact term="Protected by">{protected}</Fact>
+            <Fact term=t!(own_actions.protected_by)>{protected}</Fact>
         </Facts>
     }
 }
@@ -99,18 +100,17 @@ fn Meaning(
 /// What the form for an action holds, for those who only read it.
 fn details(action: &ActionView) -> impl IntoView + use<> {
     let headline = format!("{} {}", action.verb, example_target(&action.targets));
-    let freeze = if action.blocked_by_freeze { "Refuse it" } else { "Allow it" };
-    let newer =
-        if action.replaces_older { "Replace older ones for the same target" } else { "Don't replace older ones" };
+    let freeze = if action.blocked_by_freeze { t!(own_actions.frozen_refuse) } else { t!(own_actions.frozen_allow) };
+    let newer = if action.replaces_older { t!(own_actions.newer_replace) } else { t!(own_actions.newer_keep) };
     let schema = action.payload_schema.as_ref().and_then(|schema| serde_json::to_string_pretty(schema).ok());
     let (targets, kind) = (targets_listed(&action.targets), capital(action.kind.word()));
     view! {
-        <Fact term="Requests read">{headline}</Fact>
-        <Fact term="Target">{targets}</Fact>
-        <Fact term="Type">{kind}</Fact>
-        <Fact term="Frozen environments">{freeze}</Fact>
-        <Fact term="Newer requests">{newer}</Fact>
-        {schema.map(|text| view! { <Fact term="Payload schema"><CodeBlock text label="Payload schema" /></Fact> })}
+        <Fact term=t!(own_actions.headline)>{headline}</Fact>
+        <Fact term=t!(own_actions.target)>{targets}</Fact>
+        <Fact term=t!(own_actions.kind)>{kind}</Fact>
+        <Fact term=t!(own_actions.frozen_environments)>{freeze}</Fact>
+        <Fact term=t!(own_actions.newer_requests)>{newer}</Fact>
+        {schema.map(|text| view! { <Fact term=t!(own_actions.schema)><CodeBlock text label=t!(own_actions.schema) /></Fact> })}
     }
 }
 
@@ -126,8 +126,8 @@ fn pipeline(action: &ActionView) -> impl IntoView + use<> {
     let text =
         format!("countersign run --action {}{target} \\\n  --reason 'Why' --payload {payload} -- ./run.sh", action.key);
     view! {
-        <Card title="From a pipeline" description="Waits for approval, then runs your command once.">
-            <CodeBlock text label="Example of a command that waits for approval" />
+        <Card title=t!(own_actions.pipeline_title) description=t!(own_actions.pipeline_description)>
+            <CodeBlock text label=t!(own_actions.pipeline_example) />
         </Card>
     }
 }
@@ -137,19 +137,19 @@ fn EditAction(name: String, stored: ActionBody) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateAction>());
     let target = stored.key.clone();
     view! {
-        <ErrorSummary title="The action wasn't archived" errors={form::of::<ArchiveAction>().problems(&[])} />
-        <Card title="Edit action" description="Requests that are open keep the old meaning.">
+        <ErrorSummary title=t!(own_actions.not_archived) errors={form::of::<ArchiveAction>().problems(&[])} />
+        <Card title=t!(own_actions.edit_title) description=t!(own_actions.edit_description)>
             <Form action={form::action::<UpdateAction>()} id=ACTION_FORM>
                 <ErrorSummary errors=form.problems(&ACTION_LABELS) />
                 <ActionFields form stored=Some(stored) />
-                <div class="actions"><Button variant=Variant::Primary>"Save action"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(own_actions.save)}</Button></div>
             </Form>
         </Card>
         <Destructive
             id="archive"
-            title="Archive action"
-            text="No new request can ask for it. Open requests stay. Remove it from policies first."
-            question=format!("Archive the action {name}?")
+            title=t!(own_actions.archive_title)
+            text=t!(own_actions.archive_text)
+            question=t!(own_actions.archive_question, name)
             action={form::action::<ArchiveAction>()}
             target
             icon=Glyph::Archive
@@ -168,12 +168,12 @@ fn ArchivedNotice(
         view! {
             <Form action={form::action::<RestoreAction>()} bare=true>
                 <input type="hidden" name="id" value=key.to_string() />
-                <Button icon=Glyph::Undo2>"Restore action"</Button>
+                <Button icon=Glyph::Undo2>{t!(own_actions.restore)}</Button>
             </Form>
         }
     });
     view! {
-        <ErrorSummary title="The action wasn't restored" errors={form::of::<RestoreAction>().problems(&[])} />
-        <Notice title="This action is archived"><p>"No new request can ask for it."</p>{restore}</Notice>
+        <ErrorSummary title=t!(own_actions.not_restored) errors={form::of::<RestoreAction>().problems(&[])} />
+        <Notice title=t!(own_actions.archived_title)><p>{t!(own_actions.archived_text)}</p>{restore}</Notice>
     }
 }

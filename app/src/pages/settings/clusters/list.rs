@@ -4,6 +4,7 @@ use governance::Permission;
 use governance::wire::directory::{ClusterView, EnvironmentView};
 use leptos::prelude::*;
 use service::directory::{clusters, environments};
+use words::view;
 
 use crate::components::settings::{Section, SettingsFrame};
 use crate::kit::{Card, Cell, Code, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
@@ -27,24 +28,23 @@ pub fn ClustersPage() -> impl IntoView {
 fn body(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentView]) -> impl IntoView + use<> {
     let may = viewer.may(Permission::ResourcesManage);
     let new = || {
-        view! { <LinkButton href="/settings/clusters/new" variant=Variant::Primary icon=Glyph::Plus>"New cluster"</LinkButton> }
+        view! { <LinkButton href="/settings/clusters/new" variant=Variant::Primary icon=Glyph::Plus>{t!(clusters.new)}</LinkButton> }
     };
     let actions = (may && !clusters.is_empty()).then(new);
     let list = if clusters.is_empty() {
         view! {
             <EmptyState
                 icon=Glyph::Server
-                title="No clusters yet"
-                text="Add the clusters that host your environments. A cluster's policies also apply to its \
-                      environments."
+                title=t!(clusters.empty_title)
+                text=t!(clusters.empty_text)
             >
                 {may.then(new)}
             </EmptyState>
         }
         .into_any()
     } else {
-        let mut columns = ["Name", "Slug", "Counts as environment"].map(Column::text).to_vec();
-        columns.push(Column::number("Environments"));
+        let mut columns = [t!(settings.name), t!(settings.slug), t!(clusters.counts_as)].map(Column::text).to_vec();
+        columns.push(Column::number(t!(clusters.environments)));
         let rows: Vec<_> = clusters
             .into_iter()
             .map(|cluster| {
@@ -53,7 +53,7 @@ fn body(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentV
                 row(cluster.clone(), hosted.count())
             })
             .collect();
-        view! { <Table caption="Clusters" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(clusters.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame
@@ -70,14 +70,14 @@ fn body(viewer: Viewer, clusters: Vec<ClusterView>, environments: &[EnvironmentV
 fn row(cluster: ClusterView, hosted: usize) -> impl IntoView {
     let environment = match cluster.environment {
         Some(environment) => environment.into_any(),
-        None => view! { <span class="text-muted">"None"</span> }.into_any(),
+        None => view! { <span class="text-muted">{t!(settings.none)}</span> }.into_any(),
     };
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/settings/clusters/{}", cluster.id)>{cluster.name}</a></Cell>
-            <Cell label="Slug"><Code>{cluster.slug}</Code></Cell>
-            <Cell label="Counts as environment">{environment}</Cell>
-            <Cell label="Environments" number=true>{hosted}</Cell>
+            <Cell label=t!(settings.slug)><Code>{cluster.slug}</Code></Cell>
+            <Cell label=t!(clusters.counts_as)>{environment}</Cell>
+            <Cell label=t!(clusters.environments) number=true>{hosted}</Cell>
         </Row>
     }
 }

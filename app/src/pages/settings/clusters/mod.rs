@@ -10,9 +10,9 @@ pub use show::ClusterPage;
 
 /// The form's fields, as the reader knows them.
 const LABELS: [(&str, &str); 5] = [
-    ("name", "Name"),
-    ("slug", "Slug"),
-    ("labels", "Labels"),
-    ("aliases", "Other names"),
-    ("environment", "Counts as environment"),
+    ("name", t!(settings.name)),
+    ("slug", t!(settings.slug)),
+    ("labels", t!(settings.labels)),
+    ("aliases", t!(settings.aliases)),
+    ("environment", t!(clusters.counts_as)),
 ];

@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use leptos::prelude::*;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::{ClusterFields, Section, SettingsFrame};
@@ -17,15 +18,15 @@ pub fn NewClusterPage() -> impl IntoView {
     page::inside(reader_with(Permission::ResourcesManage), |viewer| {
         let form = Typed::new(form::of::<CreateCluster>());
         view! {
-            <SettingsFrame viewer section=Section::Clusters title="New cluster">
+            <SettingsFrame viewer section=Section::Clusters title=t!(clusters.new)>
                 <Card>
                     <Form action={form::action::<CreateCluster>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
                         <Once />
                         <ClusterFields form />
                         <div class="actions">
-                            <Button variant=Variant::Primary>"Create cluster"</Button>
-                            <LinkButton href=Section::Clusters.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                            <Button variant=Variant::Primary>{t!(clusters.create)}</Button>
+                            <LinkButton href=Section::Clusters.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

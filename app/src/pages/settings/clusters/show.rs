@@ -7,6 +7,7 @@ use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Permission, Place};
 use leptos::prelude::*;
 use service::directory::{clusters, environments};
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::executors::{Executing, ExecutionSection};
@@ -42,17 +43,17 @@ fn body(viewer: Viewer, cluster: ClusterView, hosted: Vec<Ref>, executing: Optio
     let moment = viewer.moment;
     let title = cluster.name.clone();
     let gates = format!("/resources/cluster/{}", cluster.id);
-    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>"View policies"</LinkButton> };
+    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
     let empty = hosted.is_empty();
     let may = viewer.may(Permission::ResourcesManage);
-    let environment = cluster.environment.clone().unwrap_or_else(|| "None".to_owned());
+    let environment = cluster.environment.clone().unwrap_or_else(|| t!(settings.none).to_owned());
     let labels = labels_in_words(&cluster.labels, &Labels::new());
     let slug = cluster.slug.clone();
     let facts = (!may).then(|| {
         view! {
-            <Fact term="Slug"><Code>{slug}</Code></Fact>
-            <Fact term="Counts as environment">{environment}</Fact>
-            <Fact term="Labels">{labels}</Fact>
+            <Fact term=t!(settings.slug)><Code>{slug}</Code></Fact>
+            <Fact term=t!(clusters.counts_as)>{environment}</Fact>
+            <Fact term=t!(settings.labels)>{labels}</Fact>
         }
     });
     let delete = cluster.clone();
@@ -63,7 +64,7 @@ fn body(viewer: Viewer, cluster: ClusterView, hosted: Vec<Ref>, executing: Optio
             <Card>
                 <Facts>
                     {facts}
-                    <Fact term="Environments"><Chips things=hosted under="/settings/environments" /></Fact>
+                    <Fact term=t!(clusters.environments)><Chips things=hosted under="/settings/environments" /></Fact>
                 </Facts>
             </Card>
             {edit}
@@ -85,13 +86,13 @@ fn EditCluster(cluster: ClusterView) -> impl IntoView {
         labels: Some(cluster.labels),
     };
     view! {
-        <ErrorSummary title="The cluster wasn't deleted" errors={form::of::<DeleteCluster>().problems(&[])} />
-        <Card title="Cluster">
+        <ErrorSummary title=t!(clusters.not_deleted) errors={form::of::<DeleteCluster>().problems(&[])} />
+        <Card title=t!(clusters.edit_title)>
             <Form action={form::action::<UpdateCluster>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
                 <ClusterFields form stored />
-                <div class="actions"><Button variant=Variant::Primary>"Save cluster"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(clusters.save)}</Button></div>
             </Form>
         </Card>
     }
@@ -103,17 +104,13 @@ fn DeleteCard(
     /// It hosts nothing.
     empty: bool,
 ) -> impl IntoView {
-    let text = if empty {
-        "Unbind its policies first. Requests and the audit log stay."
-    } else {
-        "Move its environments to another cluster first."
-    };
+    let text = if empty { t!(clusters.delete_text) } else { t!(clusters.delete_text_in_use) };
     view! {
         <Destructive
             id="delete"
-            title="Delete cluster"
+            title=t!(clusters.delete_title)
             text
-            question=format!("Delete the cluster {}?", cluster.name)
+            question=t!(clusters.delete_question, name = cluster.name)
             action={form::action::<DeleteCluster>()}
             target=cluster.id.to_string()
         />

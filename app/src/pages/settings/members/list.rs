@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use service::directory::members::Filter;
 use service::directory::{members, teams};
 use service::page::Seek;
+use words::view;
 
 use crate::components::requests::visible::visible;
 use crate::components::settings::{MemberRow, Section, SettingsFrame};
@@ -32,7 +33,8 @@ mod field {
 }
 
 /// The states that can be filtered by: the word in the address, and what it is called.
-const STATES: [(&str, &str, bool); 2] = [("active", "Active", true), ("deactivated", "Deactivated", false)];
+const STATES: [(&str, &str, bool); 2] =
+    [("active", t!(members.active), true), ("deactivated", t!(members.deactivated), false)];
 
 /// What the address asks for. What means nothing counts as absent.
 #[derive(Default)]
@@ -75,10 +77,11 @@ impl Wanted {
 
     /// What narrows the list.
     fn chips(&self, teams: &[TeamView]) -> Vec<ActiveFilter> {
-        let text = self.text.as_ref().map(|text| (field::TEXT, format!("Search: {}", visible(text).0)));
+        let text = self.text.as_ref().map(|text| (field::TEXT, t!(members.search_chip, text = visible(text).0)));
         let team = self.team.map(|id| {
-            let name = teams.iter().find(|team| team.id == id.0).map_or("deleted", |team| team.name.as_str());
-            (field::TEAM, format!("Team: {}", visible(name).0))
+            let name =
+                teams.iter().find(|team| team.id == id.0).map_or(t!(members.deleted_team), |team| team.name.as_str());
+            (field::TEAM, t!(members.team_chip, name = visible(name).0))
         });
         let state = self.state.map(|(_, title, _)| (field::STATE, title.to_owned()));
         let given = [text, team, state].into_iter().flatten();
@@ -113,41 +116,39 @@ async fn load() -> Result<Shown, Refused> {
 fn body(shown: Shown) -> impl IntoView {
     let Shown { viewer, members, teams, wanted, further } = shown;
     let actions = viewer.may(Permission::MembersManage).then(|| {
-        view! { <LinkButton href="/settings/invitations" variant=Variant::Primary icon=Glyph::UserPlus>"Invite"</LinkButton> }
+        view! { <LinkButton href="/settings/invitations" variant=Variant::Primary icon=Glyph::UserPlus>{t!(members.invite)}</LinkButton> }
     });
     let more = members.next.as_deref().map(|next| wanted.address("", Some(next)));
     let first = further.then(|| wanted.address("", None));
     let found = match (members.items.len(), &more) {
-        (1, None) => "1 member".to_owned(),
-        (count, None) => format!("{count} members"),
-        (count, Some(_)) => format!("More than {count} members"),
+        (count, None) => t!(members.found, count),
+        (count, Some(_)) => t!(members.found_more_than, count),
     };
     let chips = wanted.chips(&teams);
     let by_team = teams.into_iter().map(|team| Choice::new(team.id.to_string(), visible(&team.name).0)).collect();
     let by_state = STATES.map(|(word, title, _)| Choice::new(word, title)).to_vec();
     let list = if members.items.is_empty() {
-        view! { <EmptyState icon=Glyph::Search title="No members found" text="Try another name, or remove a filter." /> }
-            .into_any()
+        view! { <EmptyState icon=Glyph::Search title=t!(members.empty_title) text=t!(members.empty_text) /> }.into_any()
     } else {
-        let columns = ["Name", "Teams", "Org roles"].map(Column::text).to_vec();
+        let columns = [t!(members.name), t!(members.teams), t!(members.org_roles)].map(Column::text).to_vec();
         let rows: Vec<_> = members.items.into_iter().map(|member| view! { <MemberRow member /> }).collect();
-        view! { <Table caption="Members" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(members.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame viewer section=Section::Members description=Section::Members.says() actions=actions.map(IntoAny::into_any)>
             <FilterForm parts=LIST>
-                <Filters label="Filter members" search="Name or email" searched=wanted.value(field::TEXT)>
-                    <Select name=field::TEAM label="Team" blank="Any team" choices=by_team selected=wanted.value(field::TEAM) />
-                    <Select name=field::STATE label="State" blank="Any state" choices=by_state selected=wanted.value(field::STATE) />
+                <Filters label=t!(members.filters) search=t!(members.search) searched=wanted.value(field::TEXT)>
+                    <Select name=field::TEAM label=t!(members.team_filter) blank=t!(members.any_team) choices=by_team selected=wanted.value(field::TEAM) />
+                    <Select name=field::STATE label=t!(members.state_filter) blank=t!(members.any_state) choices=by_state selected=wanted.value(field::STATE) />
                 </Filters>
             </FilterForm>
             <div id=LIST class="stack" data-found=found>
                 <FilterChips filters=chips clear=PATH />
                 <Card flush=true>{list}</Card>
                 {(more.is_some() || first.is_some()).then(|| view! {
-                    <nav class="actions" aria-label="Pages">
-                        {first.map(|href| view! { <LinkButton href size=Size::Small>"From the beginning"</LinkButton> })}
-                        {more.map(|href| view! { <LinkButton href size=Size::Small>"More members"</LinkButton> })}
+                    <nav class="actions" aria-label=t!(members.pages)>
+                        {first.map(|href| view! { <LinkButton href size=Size::Small>{t!(members.first_page)}</LinkButton> })}
+                        {more.map(|href| view! { <LinkButton href size=Size::Small>{t!(members.next_page)}</LinkButton> })}
                     </nav>
                 })}
             </div>

@@ -12,6 +12,7 @@ use service::accounts::email::is_verified_of;
 use service::accounts::providers::Managed;
 use service::delegations;
 use service::directory::{members, org_roles, teams};
+use words::view;
 
 use crate::components::ShownOnce;
 use crate::components::accounts::DelegationTable;
@@ -97,32 +98,28 @@ fn body(shown: Shown) -> impl IntoView {
     let edit = may.then(|| view! { <EditCard member=member.clone() teams roles managed /> });
     let (me, id) = (viewer.caller.member, member.id.to_string());
     let delegations = (!delegations.is_empty()).then(|| {
-        view! { <Card title="Delegations" flush=true><DelegationTable delegations me member=id /></Card> }
+        view! { <Card title=t!(members.delegations) flush=true><DelegationTable delegations me member=id /></Card> }
     });
     let erase = (may_erase(&viewer, &member) && !erased).then(|| view! { <EraseCard member=member.clone() /> });
     let manages = may_deactivate(&viewer, &member) && !erased;
     let password =
         (manages && member.active && has_passwords()).then(|| view! { <PasswordCard id=member.id.to_string() /> });
     let link = form::secret().map(|secret| {
-        let text = format!(
-            "Send this link to {} privately: it lets anyone log in as them. It works once, within 24 hours. You won't \
-             see it again.",
-            member.name
-        );
-        view! { <ShownOnce title="Link for a new password" text secret copy="Copy link" /> }
+        let text = t!(members.link_text, name = member.name);
+        view! { <ShownOnce title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
     });
     let activity = manages.then(|| view! { <ActivityCard member=member.clone() impact deactivated_by /> });
     view! {
         <SettingsFrame viewer section=Section::Members title=member.name.clone() badges=Some(badges.into_any())>
             <RefusedStep
                 form={form::of::<DeactivateMember>()}
-                title="The member wasn't deactivated"
-                anyway="Deactivate anyway"
+                title=t!(members.not_deactivated)
+                anyway=t!(members.deactivate_anyway)
                 action={form::action::<DeactivateMember>()}
                 target=member.id.to_string()
             />
-            <ErrorSummary title="The member wasn't reactivated" errors={form::of::<ReactivateMember>().problems(&[])} />
-            <ErrorSummary title="The delegation hasn't ended" errors={form::of::<EndDelegation>().problems(&[])} />
+            <ErrorSummary title=t!(members.not_reactivated) errors={form::of::<ReactivateMember>().problems(&[])} />
+            <ErrorSummary title=t!(members.delegation_not_ended) errors={form::of::<EndDelegation>().problems(&[])} />
             {link}
             <MemberFacts member verified moment />
             {delegations}
@@ -154,24 +151,24 @@ fn EditCard(member: MemberView, teams: Vec<TeamView>, roles: Vec<OrgRoleView>, m
     let name = match managed.name(id) {
         Some(provider) => Either::Left(view! {
             <input type="hidden" name="name" value=member.name />
-            <p class="text-muted">{format!("{provider} manages their name. Change it there.")}</p>
+            <p class="text-muted">{t!(members.name_is_managed, provider)}</p>
         }),
         None => Either::Right(view! {
-            <Field name="name" label="Name" required=true error=form.error("name")>
+            <Field name="name" label=t!(members.name) required=true error=form.error("name")>
                 <TextInput value=form.value("name", &member.name) autocomplete="off" />
             </Field>
         }),
     };
     view! {
-        <Card title="Change member">
+        <Card title=t!(members.edit_title)>
             <Form action={form::action::<UpdateMember>()}>
-                <ErrorSummary errors=form.problems(&[("name", "Name"), ("orgRoles", "Org roles"), ("teams", "Teams")]) />
+                <ErrorSummary errors=form.problems(&[("name", t!(members.name)), ("orgRoles", t!(members.org_roles)), ("teams", t!(members.teams))]) />
                 <input type="hidden" name="id" value=member.id.to_string() />
                 {name}
                 <MembershipFields form in_teams with_roles teams roles />
                 <ManagedFields provider what kept />
                 <ConfirmImpact impact=form.impact() />
-                <div class="actions"><Button variant=Variant::Primary>"Save member"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(members.save)}</Button></div>
             </Form>
         </Card>
     }
@@ -181,15 +178,15 @@ fn EditCard(member: MemberView, teams: Vec<TeamView>, roles: Vec<OrgRoleView>, m
 #[component]
 fn PasswordCard(id: String) -> impl IntoView {
     view! {
-        <Card title="Reset password">
+        <Card title=t!(members.reset_title)>
             <Form action={form::action::<CreatePasswordLink>()}>
-                <ErrorSummary title="The link wasn't created" errors={form::of::<CreatePasswordLink>().problems(&[])} />
+                <ErrorSummary title=t!(members.link_not_created) errors={form::of::<CreatePasswordLink>().problems(&[])} />
                 <input type="hidden" name="id" value=id />
                 <div class="flex flex-wrap items-center justify-between gap-3">
                     <p class="flex-1 basis-64 text-muted">
-                        "Create a link with which they choose a new password. They're alerted, and the audit log shows it."
+                        {t!(members.reset_text)}
                     </p>
-                    <Button icon=Glyph::KeyRound>"Create link"</Button>
+                    <Button icon=Glyph::KeyRound>{t!(members.create_link)}</Button>
                 </div>
             </Form>
         </Card>
@@ -202,11 +199,9 @@ fn ActivityCard(member: MemberView, impact: Impact, deactivated_by: Option<Strin
         return EitherOf3::A(view! {
             <Destructive
                 id="deactivate"
-                title="Deactivate member"
-                text="They lose access to this organization. Their API tokens stop working, their approvals of \
-                      pending requests no longer count, and their delegations and break-glass session end. You can \
-                      reactivate them later."
-                question=format!("Deactivate {}?", member.name)
+                title=t!(members.deactivate_title)
+                text=t!(members.deactivate_text)
+                question=t!(members.deactivate_question, name = member.name)
                 action={form::action::<DeactivateMember>()}
                 target=member.id.to_string()
                 icon=Glyph::Ban
@@ -216,18 +211,18 @@ fn ActivityCard(member: MemberView, impact: Impact, deactivated_by: Option<Strin
         });
     }
     if let Some(provider) = deactivated_by {
-        let says = format!("{provider} deactivated them. To let them back in, reactivate them there.");
-        return EitherOf3::B(view! { <Card title="Reactivate member"><p class="text-muted">{says}</p></Card> });
+        let says = t!(members.deactivated_by_provider, provider);
+        return EitherOf3::B(view! { <Card title=t!(members.reactivate)><p class="text-muted">{says}</p></Card> });
     }
     EitherOf3::C(view! {
-        <Card title="Reactivate member">
+        <Card title=t!(members.reactivate)>
             <div class="flex flex-wrap items-center justify-between gap-3">
                 <p class="flex-1 basis-64 text-muted">
-                    "They can log in here again, with the teams and org roles shown above. Their API tokens work again, unless they expired or were revoked."
+                    {t!(members.reactivate_text)}
                 </p>
                 <Form action={form::action::<ReactivateMember>()} bare=true>
                     <input type="hidden" name="id" value=member.id.to_string() />
-                    <Button icon=Glyph::RotateCcw>"Reactivate member"</Button>
+                    <Button icon=Glyph::RotateCcw>{t!(members.reactivate)}</Button>
                 </Form>
             </div>
         </Card>

@@ -4,6 +4,7 @@ use governance::Permission;
 use governance::wire::directory::OrgRoleView;
 use leptos::prelude::*;
 use service::directory::org_roles;
+use words::view;
 
 use crate::components::settings::{SameNames, Section, SettingsFrame, permissions_in_words};
 use crate::kit::{Badge, Card, Cell, Column, Glyph, LinkButton, Row, Table, Variant};
@@ -25,22 +26,25 @@ pub fn OrgRolesPage() -> impl IntoView {
 
 fn body(viewer: Viewer, roles: Vec<OrgRoleView>) -> impl IntoView {
     let actions = viewer.may(Permission::OrganizationManage).then(|| {
-        view! { <LinkButton href="/settings/org-roles/new" variant=Variant::Primary icon=Glyph::Plus>"New org role"</LinkButton> }
+        view! { <LinkButton href="/settings/org-roles/new" variant=Variant::Primary icon=Glyph::Plus>{t!(org_roles.new)}</LinkButton> }
     });
-    let columns = vec![Column::text("Name"), Column::text("Permissions"), Column::number("Members")];
+    let columns = vec![
+        Column::text(t!(org_roles.name)),
+        Column::text(t!(org_roles.permissions)),
+        Column::number(t!(org_roles.members)),
+    ];
     let things = roles.iter().map(|role| (role.name.clone(), format!("/settings/org-roles/{}", role.id))).collect();
     let rows: Vec<_> = roles.into_iter().map(row).collect();
     view! {
         <SettingsFrame
             viewer
             section=Section::OrgRoles
-            description="Roles give members permissions. Policies can also require an approval from someone with a \
-                         role."
+            description=t!(org_roles.description)
             actions=actions.map(IntoAny::into_any)
         >
-            <SameNames kind="org roles" things />
+            <SameNames kind=t!(org_roles.plural) things />
             <Card flush=true>
-                <Table caption="Org roles" columns>{rows}</Table>
+                <Table caption=t!(org_roles.caption) columns>{rows}</Table>
             </Card>
         </SettingsFrame>
     }
@@ -52,11 +56,11 @@ fn row(role: OrgRoleView) -> impl IntoView {
             <Cell>
                 <div class="flex flex-wrap items-center gap-2">
                     <a class="cell-title" href=format!("/settings/org-roles/{}", role.id)>{role.name}</a>
-                    {role.built_in.then(|| view! { <Badge>"Built in"</Badge> })}
+                    {role.built_in.then(|| view! { <Badge>{t!(settings.built_in)}</Badge> })}
                 </div>
             </Cell>
-            <Cell label="Permissions"><span class="text-sm text-muted">{permissions_in_words(&role.permissions)}</span></Cell>
-            <Cell label="Members" number=true>{role.holders}</Cell>
+            <Cell label=t!(org_roles.permissions)><span class="text-sm text-muted">{permissions_in_words(&role.permissions)}</span></Cell>
+            <Cell label=t!(org_roles.members) number=true>{role.holders}</Cell>
         </Row>
     }
 }

@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use leptos::prelude::*;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::{OrgRoleFields, Section, SettingsFrame};
@@ -17,15 +18,15 @@ pub fn NewOrgRolePage() -> impl IntoView {
     page::inside(reader_with(Permission::OrganizationManage), |viewer| {
         let form = Typed::new(form::of::<CreateOrgRole>());
         view! {
-            <SettingsFrame viewer section=Section::OrgRoles title="New org role">
+            <SettingsFrame viewer section=Section::OrgRoles title=t!(org_roles.new)>
                 <Card>
                     <Form action={form::action::<CreateOrgRole>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
                         <Once />
                         <OrgRoleFields form />
                         <div class="actions">
-                            <Button variant=Variant::Primary>"Create org role"</Button>
-                            <LinkButton href=Section::OrgRoles.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                            <Button variant=Variant::Primary>{t!(org_roles.create)}</Button>
+                            <LinkButton href=Section::OrgRoles.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

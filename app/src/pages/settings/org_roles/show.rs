@@ -3,10 +3,10 @@
 use governance::Permission;
 use governance::ids::OrgRoleId;
 use governance::people::OWNER;
-use governance::policy::quorum::count_of;
 use governance::wire::directory::{OrgRoleBody, OrgRoleView};
 use leptos::prelude::*;
 use service::directory::org_roles;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::{ConfirmImpact, Destructive, OrgRoleFields, PermissionFacts, Section, SettingsFrame};
@@ -28,8 +28,8 @@ pub fn OrgRolePage() -> impl IntoView {
         },
         |(viewer, role)| {
             let title = role.name.clone();
-            let description = format!("{} it.", held_by(role.holders));
-            let badges = role.built_in.then(|| view! { <Badge>"Built in"</Badge> });
+            let description = held_by(role.holders);
+            let badges = role.built_in.then(|| view! { <Badge>{t!(settings.built_in)}</Badge> });
             let fixed = role.built_in && role.name == OWNER;
             let content = if viewer.may(Permission::OrganizationManage) && !fixed {
                 view! { <EditOrgRole role /> }.into_any()
@@ -47,9 +47,8 @@ pub fn OrgRolePage() -> impl IntoView {
 
 fn held_by(holders: usize) -> String {
     match holders {
-        0 => "No one has".to_owned(),
-        1 => "1 member has".to_owned(),
-        many => format!("{} have", count_of(many, "member")),
+        0 => t!(org_roles.held_by_no_one).to_owned(),
+        count => t!(org_roles.held_by, count),
     }
 }
 
@@ -62,31 +61,27 @@ fn EditOrgRole(role: OrgRoleView) -> impl IntoView {
     };
     let built_in = role.built_in;
     let delete = (!built_in).then(|| {
-        let text = if role.holders == 0 {
-            "Update policies that require this role, or their requests can't be approved."
-        } else {
-            "Remove this role from its members first."
-        };
+        let text = if role.holders == 0 { t!(org_roles.delete_text) } else { t!(org_roles.delete_text_in_use) };
         view! {
             <Destructive
                 id="delete"
-                title="Delete org role"
+                title=t!(org_roles.delete_title)
                 text
-                question=format!("Delete the org role {}?", role.name)
+                question=t!(org_roles.delete_question, name = role.name)
                 action={form::action::<DeleteOrgRole>()}
                 target=role.id.to_string()
             />
         }
     });
     view! {
-        <ErrorSummary title="The org role wasn't deleted" errors={form::of::<DeleteOrgRole>().problems(&[])} />
+        <ErrorSummary title=t!(org_roles.not_deleted) errors={form::of::<DeleteOrgRole>().problems(&[])} />
         <Card>
             <Form action={form::action::<UpdateOrgRole>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=role.id.to_string() />
                 <OrgRoleFields form stored built_in />
                 <ConfirmImpact impact=form.impact() />
-                <div class="actions"><Button variant=Variant::Primary>"Save org role"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(org_roles.save)}</Button></div>
             </Form>
         </Card>
         {delete}

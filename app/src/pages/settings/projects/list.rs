@@ -4,6 +4,7 @@ use governance::Permission;
 use governance::wire::directory::ProjectView;
 use leptos::prelude::*;
 use service::directory::projects;
+use words::view;
 
 use super::linked_environments;
 use crate::components::settings::{EnvironmentChips, SameNames, Section, SettingsFrame};
@@ -27,27 +28,28 @@ pub fn ProjectsPage() -> impl IntoView {
 fn body(viewer: Viewer, projects: Vec<ProjectView>) -> impl IntoView {
     let may = viewer.may(Permission::ResourcesManage);
     let new = || {
-        view! { <LinkButton href="/settings/projects/new" variant=Variant::Primary icon=Glyph::Plus>"New project"</LinkButton> }
+        view! { <LinkButton href="/settings/projects/new" variant=Variant::Primary icon=Glyph::Plus>{t!(projects.new)}</LinkButton> }
     };
     let actions = (may && !projects.is_empty()).then(new);
-    let same =
-        projects.iter().map(|project| view! { <SameNames kind="environments" things=linked_environments(project) /> });
+    let same = projects
+        .iter()
+        .map(|project| view! { <SameNames kind=t!(environments.plural) things=linked_environments(project) /> });
     let same = same.collect_view();
     let list = if projects.is_empty() {
         view! {
             <EmptyState
                 icon=Glyph::Box
-                title="No projects yet"
-                text="Add what you deploy, such as an app or a service, with its environments."
+                title=t!(projects.empty_title)
+                text=t!(projects.empty_text)
             >
                 {may.then(new)}
             </EmptyState>
         }
         .into_any()
     } else {
-        let columns = ["Name", "Slug", "Environments"].map(Column::text).to_vec();
+        let columns = [t!(settings.name), t!(settings.slug), t!(projects.environments)].map(Column::text).to_vec();
         let rows: Vec<_> = projects.into_iter().map(row).collect();
-        view! { <Table caption="Projects" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(projects.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame
@@ -66,8 +68,8 @@ fn row(project: ProjectView) -> impl IntoView {
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/settings/projects/{}", project.id)>{project.name}</a></Cell>
-            <Cell label="Slug"><Code>{project.slug}</Code></Cell>
-            <Cell label="Environments"><EnvironmentChips environments=project.environments /></Cell>
+            <Cell label=t!(settings.slug)><Code>{project.slug}</Code></Cell>
+            <Cell label=t!(projects.environments)><EnvironmentChips environments=project.environments /></Cell>
         </Row>
     }
 }

@@ -11,7 +11,8 @@ pub use show::ProjectPage;
 use governance::wire::directory::ProjectView;
 
 /// The form's fields, as the reader knows them.
-const LABELS: [(&str, &str); 3] = [("name", "Name"), ("slug", "Slug"), ("aliases", "Other names")];
+const LABELS: [(&str, &str); 3] =
+    [("name", t!(settings.name)), ("slug", t!(settings.slug)), ("aliases", t!(settings.aliases))];
 
 /// The environments of a project by name, each with the address of its page.
 fn linked_environments(project: &ProjectView) -> Vec<(String, String)> {

@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use leptos::prelude::*;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::{ProjectFields, Section, SettingsFrame};
@@ -17,15 +18,15 @@ pub fn NewProjectPage() -> impl IntoView {
     page::inside(reader_with(Permission::ResourcesManage), |viewer| {
         let form = Typed::new(form::of::<CreateProject>());
         view! {
-            <SettingsFrame viewer section=Section::Projects title="New project">
+            <SettingsFrame viewer section=Section::Projects title=t!(projects.new)>
                 <Card>
                     <Form action={form::action::<CreateProject>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
                         <Once />
                         <ProjectFields form />
                         <div class="actions">
-                            <Button variant=Variant::Primary>"Create project"</Button>
-                            <LinkButton href=Section::Projects.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                            <Button variant=Variant::Primary>{t!(projects.create)}</Button>
+                            <LinkButton href=Section::Projects.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

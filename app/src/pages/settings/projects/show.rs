@@ -6,6 +6,7 @@ use governance::wire::requests::RequestView;
 use governance::{Permission, Place};
 use leptos::prelude::*;
 use service::directory::{clusters, projects};
+use words::view;
 
 use super::{LABELS, linked_environments};
 use crate::components::policies::WaitingChange;
@@ -52,20 +53,20 @@ fn body(shown: Shown) -> impl IntoView {
     let may = viewer.may(Permission::ResourcesManage);
     let title = project.name.clone();
     let gates = format!("/resources/project/{}", project.id);
-    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>"View policies"</LinkButton> };
+    let actions = view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
     let about = if may {
         view! { <EditProject project=project.clone() /> }.into_any()
     } else {
         let slug = project.slug.clone();
-        view! { <Card><Facts><Fact term="Slug"><Code>{slug}</Code></Fact></Facts></Card> }.into_any()
+        view! { <Card><Facts><Fact term=t!(settings.slug)><Code>{slug}</Code></Fact></Facts></Card> }.into_any()
     };
     let end = may.then(|| view! { <DeleteCard project=project.clone() /> });
     let environments = linked_environments(&project);
     view! {
         <SettingsFrame viewer section=Section::Projects title actions=Some(actions.into_any())>
             {waiting.map(|request| view! { <WaitingChange request /> })}
-            <ErrorSummary title="The project wasn't deleted" errors={form::of::<DeleteProject>().problems(&[("reason", "Reason")])} />
-            <SameNames kind="environments" things=environments />
+            <ErrorSummary title=t!(projects.not_deleted) errors={form::of::<DeleteProject>().problems(&[("reason", t!(projects.reason))])} />
+            <SameNames kind=t!(environments.plural) things=environments />
             <EnvironmentsCard project clusters may />
             {about}
             {executing.map(|executing| view! { <ExecutionSection executing moment /> })}
@@ -79,12 +80,12 @@ fn EditProject(project: ProjectView) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateProject>());
     let stored = ProjectBody { slug: project.slug, name: project.name, aliases: Some(project.aliases) };
     view! {
-        <Card title="Project">
+        <Card title=t!(projects.edit_title)>
             <Form action={form::action::<UpdateProject>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=project.id.to_string() />
                 <ProjectFields form stored />
-                <div class="actions"><Button>"Save project"</Button></div>
+                <div class="actions"><Button>{t!(projects.save)}</Button></div>
             </Form>
         </Card>
     }
@@ -97,18 +98,17 @@ fn DeleteCard(project: ProjectView) -> impl IntoView {
     view! {
         <Destructive
             id="delete"
-            title="Delete project"
-            text="This also deletes its environments and unbinds their policies. Requests and the audit log stay. If a policy \
-                 requires approval, this opens a request."
-            question=format!("Delete the project {}?", project.name)
+            title=t!(projects.delete_title)
+            text=t!(projects.delete_text)
+            question=t!(projects.delete_question, name = project.name)
             action={form::action::<DeleteProject>()}
             target=project.id.to_string()
         >
             <Field
                 name="reason"
-                label="Reason"
+                label=t!(projects.reason)
                 id="delete-reason"
-                hint="Shown in the request and in the audit log. A policy can require it."
+                hint=t!(projects.reason_hint)
                 error=form.error("reason")
             >
                 <TextArea rows=2 value=reason />

@@ -3,6 +3,7 @@
 use governance::wire::service_accounts::ServiceAccountView;
 use leptos::prelude::*;
 use service::service_accounts;
+use words::view;
 
 use super::reader;
 use crate::components::settings::{Chips, MemberState, Section, SettingsFrame, scopes_in_words};
@@ -27,7 +28,7 @@ fn body(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
     let new = || {
         view! {
             <LinkButton href="/settings/service-accounts/new" variant=Variant::Primary icon=Glyph::Plus>
-                "New service account"
+                {t!(service_accounts.new)}
             </LinkButton>
         }
     };
@@ -36,17 +37,24 @@ fn body(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
         view! {
             <EmptyState
                 icon=Glyph::Terminal
-                title="No service accounts yet"
-                text="Let your pipelines act as a service account, so they keep working when someone leaves."
+                title=t!(service_accounts.empty_title)
+                text=t!(service_accounts.empty_text)
             >
                 {new()}
             </EmptyState>
         }
         .into_any()
     } else {
-        let columns = ["Name", "Team in charge", "Scopes", "State"].map(Column::text).to_vec();
+        let columns = [
+            t!(service_accounts.name),
+            t!(service_accounts.team),
+            t!(service_accounts.scopes),
+            t!(service_accounts.state),
+        ]
+        .map(Column::text)
+        .to_vec();
         let rows: Vec<_> = accounts.into_iter().map(row).collect();
-        view! { <Table caption="Service accounts" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(service_accounts.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame
@@ -66,11 +74,11 @@ fn row(account: ServiceAccountView) -> impl IntoView {
             <Cell>
                 <a class="cell-title" href=format!("/settings/service-accounts/{}", account.id)>{account.name}</a>
             </Cell>
-            <Cell label="Team in charge">
+            <Cell label=t!(service_accounts.team)>
                 <Chips things=account.team.into_iter().collect() under="/settings/teams" />
             </Cell>
-            <Cell label="Scopes"><span class="text-sm text-muted">{scopes_in_words(&account.scopes)}</span></Cell>
-            <Cell label="State"><MemberState active=account.active /></Cell>
+            <Cell label=t!(service_accounts.scopes)><span class="text-sm text-muted">{scopes_in_words(&account.scopes)}</span></Cell>
+            <Cell label=t!(service_accounts.state)><MemberState active=account.active /></Cell>
         </Row>
     }
 }

@@ -15,7 +15,8 @@ use crate::Refused;
 use crate::session::Viewer;
 
 /// The form's fields, as the reader knows them.
-const LABELS: [(&str, &str); 3] = [("name", "Name"), ("team", "Team in charge"), ("scopes", "Scopes")];
+const LABELS: [(&str, &str); 3] =
+    [("name", t!(service_accounts.name)), ("team", t!(service_accounts.team)), ("scopes", t!(service_accounts.scopes))];
 
 /// The reader, who manages service accounts.
 ///

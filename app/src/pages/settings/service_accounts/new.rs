@@ -4,6 +4,7 @@ use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountBody;
 use leptos::prelude::*;
 use service::directory::teams;
+use words::view;
 
 use super::{LABELS, reader};
 use crate::components::settings::{Section, ServiceAccountFields, SettingsFrame};
@@ -30,8 +31,8 @@ pub fn NewServiceAccountPage() -> impl IntoView {
                 <SettingsFrame
                     viewer
                     section=Section::ServiceAccounts
-                    title="New service account"
-                    description="It can open and run requests. It can't approve, or start break-glass."
+                    title=t!(service_accounts.new)
+                    description=t!(service_accounts.new_description)
                 >
                     <Card>
                         <Form action={form::action::<CreateServiceAccount>()}>
@@ -39,8 +40,8 @@ pub fn NewServiceAccountPage() -> impl IntoView {
                             <Once />
                             <ServiceAccountFields form stored teams />
                             <div class="actions">
-                                <Button variant=Variant::Primary>"Create service account"</Button>
-                                <LinkButton href=Section::ServiceAccounts.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                                <Button variant=Variant::Primary>{t!(service_accounts.create)}</Button>
+                                <LinkButton href=Section::ServiceAccounts.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                             </div>
                         </Form>
                     </Card>

@@ -7,6 +7,7 @@ use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView}
 use leptos::prelude::*;
 use service::directory::teams;
 use service::service_accounts;
+use words::view;
 
 use super::{LABELS, reader};
 use crate::components::settings::{
@@ -61,8 +62,8 @@ fn body(shown: Shown) -> impl IntoView {
     let (id, active, first) = (account.id.to_string(), account.active, account.tokens.is_empty());
     let tokens = account.tokens.iter().cloned();
     let (pipelines, tokens): (Vec<_>, Vec<_>) = tokens.partition(|token| token.pipeline.is_some());
-    let pipelines = table("Trusted pipelines", pipelines, &id, reader, moment);
-    let tokens = table("API tokens", tokens, &id, reader, moment);
+    let pipelines = table(t!(service_accounts.pipelines_title), pipelines, &id, reader, moment);
+    let tokens = table(t!(tokens.title), tokens, &id, reader, moment);
     let new_pipeline = active.then(|| view! { <NewPipeline account=id.clone() first /> });
     let new_token = active.then(|| view! { <NewToken account=id.clone() /> });
     view! {
@@ -73,17 +74,17 @@ fn body(shown: Shown) -> impl IntoView {
             badges=Some(badges.into_any())
         >
             {made.map(|made| view! { <MadeTokenCard made /> })}
-            <ErrorSummary title="The token wasn't revoked" errors={form::of::<RevokeToken>().problems(&[])} />
-            <ErrorSummary title="The token wasn't rotated" errors={form::of::<RotateToken>().problems(&ROTATE_LABELS)} />
+            <ErrorSummary title=t!(tokens.not_revoked) errors={form::of::<RevokeToken>().problems(&[])} />
+            <ErrorSummary title=t!(tokens.not_rotated) errors={form::of::<RotateToken>().problems(&ROTATE_LABELS)} />
             <Card
-                title="Trusted pipelines"
-                description="Their jobs at GitHub Actions or GitLab prove who they are, so they need no secret."
+                title=t!(service_accounts.pipelines_title)
+                description=t!(service_accounts.pipelines_description)
                 flush=true
             >
                 {pipelines}
                 {new_pipeline}
             </Card>
-            <Card title="API tokens" description="For all other pipelines." flush=true>
+            <Card title=t!(tokens.title) description=t!(service_accounts.tokens_description) flush=true>
                 {tokens}
                 {new_token}
             </Card>
@@ -99,8 +100,9 @@ fn table(
     reader: MemberId,
     moment: Moment,
 ) -> Option<AnyView> {
-    let mut columns = ["Name", "Scopes", "Last used", "Expires"].map(Column::text).to_vec();
-    columns.push(Column::actions("Rotate or revoke"));
+    let mut columns =
+        [t!(tokens.name), t!(tokens.scopes), t!(tokens.last_used), t!(tokens.expires)].map(Column::text).to_vec();
+    columns.push(Column::actions(t!(tokens.actions)));
     let back = format!("/settings/service-accounts/{account}");
     let row = |token: TokenView| view! { <TokenRow token reader moment back=back.clone() /> };
     let rows: Vec<_> = tokens.into_iter().map(row).collect();
@@ -117,27 +119,31 @@ fn problems(form: Typed, prefix: &str, labels: &[(&str, &str)]) -> Vec<(String, 
 #[component]
 fn NewPipeline(account: String, first: bool) -> impl IntoView {
     let form = Typed::new(form::of::<TrustPipeline>());
-    let labels =
-        [("repository", "Repository"), ("branch", "Branch"), ("environment", "Environment"), ("issuer", "Issuer")];
+    let labels = [
+        ("repository", t!(service_accounts.repository)),
+        ("branch", t!(service_accounts.branch)),
+        ("environment", t!(service_accounts.environment)),
+        ("issuer", t!(service_accounts.issuer)),
+    ];
     let hosts = CodeHost::ALL.map(|host| Choice::new(host.word(), host.title())).to_vec();
     let host = form.value("host", CodeHost::GitHub.word());
     let id = |field: &str| format!("{PIPELINE}{field}");
     view! {
         <div class="border-t border-line p-4">
-            <Disclosure summary="Trust a pipeline" open={first || form.is_refused()}>
+            <Disclosure summary=t!(service_accounts.trust_title) open={first || form.is_refused()}>
                 <Form action={form::action::<TrustPipeline>()}>
                     <ErrorSummary errors=problems(form, PIPELINE, &labels) />
                     <input type="hidden" name="id" value=account />
                     <Once />
                     <FormRow>
-                        <Field name="host" id=id("host") label="Runs at">
+                        <Field name="host" id=id("host") label=t!(service_accounts.host)>
                             <Select choices=hosts selected=host />
                         </Field>
                         <Field
                             name="repository"
                             id=id("repository")
-                            label="Repository"
-                            hint="With its owner. Use * for any text, such as acme/*."
+                            label=t!(service_accounts.repository)
+                            hint=t!(service_accounts.repository_hint)
                             required=true
                             error=form.error("repository")
                         >
@@ -148,8 +154,8 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                         <Field
                             name="branch"
                             id=id("branch")
-                            label="Branch"
-                            hint="If empty, everyone who can push a branch can use this account."
+                            label=t!(service_accounts.branch)
+                            hint=t!(service_accounts.branch_hint)
                             error=form.error("branch")
                         >
                             <TextInput value=form.value("branch", "") placeholder="main" autocomplete="off" mono=true />
@@ -157,8 +163,8 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                         <Field
                             name="environment"
                             id=id("environment")
-                            label="Environment"
-                            hint="As GitHub or GitLab calls it. Empty for any job."
+                            label=t!(service_accounts.environment)
+                            hint=t!(service_accounts.environment_hint)
                             error=form.error("environment")
                         >
                             <TextInput value=form.value("environment", "") autocomplete="off" mono=true />
@@ -167,13 +173,13 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                     <Field
                         name="issuer"
                         id=id("issuer")
-                        label="Issuer"
-                        hint="Only for a server of your own, such as https://gitlab.example.com."
+                        label=t!(service_accounts.issuer)
+                        hint=t!(service_accounts.issuer_hint)
                         error=form.error("issuer")
                     >
                         <TextInput kind="url" value=form.value("issuer", "") autocomplete="off" />
                     </Field>
-                    <div class="actions"><Button icon=Glyph::Plus>"Trust pipeline"</Button></div>
+                    <div class="actions"><Button icon=Glyph::Plus>{t!(service_accounts.trust)}</Button></div>
                 </Form>
             </Disclosure>
         </div>
@@ -183,24 +189,24 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
 #[component]
 fn NewToken(account: String) -> impl IntoView {
     let form = Typed::new(form::of::<IssueAccountToken>());
-    let labels = [("name", "Name"), ("expiresInDays", "Expires")];
+    let labels = [("name", t!(tokens.name)), ("expiresInDays", t!(tokens.expires))];
     let id = |field: &str| format!("{TOKEN}{field}");
     view! {
         <div class="border-t border-line p-4">
-            <Disclosure summary="New token" open=form.is_refused()>
+            <Disclosure summary=t!(tokens.new) open=form.is_refused()>
                 <Form action={form::action::<IssueAccountToken>()}>
                     <ErrorSummary errors=problems(form, TOKEN, &labels) />
                     <input type="hidden" name="id" value=account />
                     <Once />
                     <FormRow>
-                        <Field name="name" id=id("name") label="Name" required=true error=form.error("name")>
+                        <Field name="name" id=id("name") label=t!(tokens.name) required=true error=form.error("name")>
                             <TextInput value=form.value("name", "") autocomplete="off" />
                         </Field>
-                        <Field name="expiresInDays" id=id("expiresInDays") label="Expires" error=form.error("expiresInDays")>
-                            <Select choices=lives() selected=form.value("expiresInDays", "90") blank="Never" />
+                        <Field name="expiresInDays" id=id("expiresInDays") label=t!(tokens.expires) error=form.error("expiresInDays")>
+                            <Select choices=lives() selected=form.value("expiresInDays", "90") blank=t!(tokens.never_expires) />
                         </Field>
                     </FormRow>
-                    <div class="actions"><Button icon=Glyph::Plus>"Create token"</Button></div>
+                    <div class="actions"><Button icon=Glyph::Plus>{t!(tokens.create)}</Button></div>
                 </Form>
             </Disclosure>
         </div>
@@ -219,18 +225,18 @@ fn EditCard(account: ServiceAccountView, teams: Vec<TeamView>) -> impl IntoView 
         active: account.active,
     };
     view! {
-        <Card title="Change service account">
+        <Card title=t!(service_accounts.edit_title)>
             <Form action={form::action::<UpdateServiceAccount>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
                 <ServiceAccountFields form stored teams />
                 <Checkbox
                     name="active"
-                    label="Active"
-                    hint="When off, its pipelines and API tokens can't do anything."
+                    label=t!(service_accounts.active)
+                    hint=t!(service_accounts.active_hint)
                     checked=active
                 />
-                <div class="actions"><Button variant=Variant::Primary>"Save service account"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(service_accounts.save)}</Button></div>
             </Form>
         </Card>
     }

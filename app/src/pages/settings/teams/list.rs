@@ -1,10 +1,10 @@
 //! `/settings/teams`.
 
 use governance::Permission;
-use governance::policy::quorum::count_of;
 use governance::wire::directory::TeamView;
 use leptos::prelude::*;
 use service::directory::teams;
+use words::view;
 
 use crate::components::settings::{SameNames, Section, SettingsFrame};
 use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, Variant};
@@ -29,28 +29,28 @@ pub fn TeamsPage() -> impl IntoView {
 
 fn body(viewer: Viewer, teams: Vec<TeamView>) -> impl IntoView {
     let may = viewer.may(Permission::MembersManage);
-    let new = || view! { <LinkButton href="/settings/teams/new" variant=Variant::Primary icon=Glyph::Plus>"New team"</LinkButton> };
+    let new = || view! { <LinkButton href="/settings/teams/new" variant=Variant::Primary icon=Glyph::Plus>{t!(teams.new)}</LinkButton> };
     let actions = (may && !teams.is_empty()).then(new);
     let things = teams.iter().map(|team| (team.name.clone(), format!("/settings/teams/{}", team.id))).collect();
     let list = if teams.is_empty() {
         view! {
             <EmptyState
                 icon=Glyph::Users
-                title="No teams yet"
-                text="Create a team, then require its approval in a policy."
+                title=t!(teams.empty_title)
+                text=t!(teams.empty_text)
             >
                 {may.then(new)}
             </EmptyState>
         }
         .into_any()
     } else {
-        let columns = ["Name", "Members"].map(Column::text).to_vec();
+        let columns = [t!(teams.name), t!(teams.members)].map(Column::text).to_vec();
         let rows: Vec<_> = teams.into_iter().map(row).collect();
-        view! { <Table caption="Teams" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(teams.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame viewer section=Section::Teams description=Section::Teams.says() actions=actions.map(IntoAny::into_any)>
-            <SameNames kind="teams" things />
+            <SameNames kind=t!(teams.plural) things />
             <Card flush=true>{list}</Card>
         </SettingsFrame>
     }
@@ -60,13 +60,13 @@ fn row(team: TeamView) -> impl IntoView {
     let count = team.members.len();
     let mut names: Vec<_> = team.members.into_iter().take(NAMES).map(|member| member.name).collect();
     if count > NAMES {
-        names.push(count_of(count - NAMES, "other"));
+        names.push(t!(teams.other_members, count = count - NAMES));
     }
-    let names = if names.is_empty() { "No one".to_owned() } else { names.join(", ") };
+    let names = if names.is_empty() { t!(teams.no_members).to_owned() } else { names.join(", ") };
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/settings/teams/{}", team.id)>{team.name}</a></Cell>
-            <Cell label="Members"><span class="text-muted">{names}</span></Cell>
+            <Cell label=t!(teams.members)><span class="text-muted">{names}</span></Cell>
         </Row>
     }
 }

@@ -9,4 +9,4 @@ pub use new::NewTeamPage;
 pub use show::TeamPage;
 
 /// The form's fields, as the reader knows them.
-const LABELS: [(&str, &str); 2] = [("name", "Name"), ("members", "Members")];
+const LABELS: [(&str, &str); 2] = [("name", t!(teams.name)), ("members", t!(teams.members))];

@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use leptos::prelude::*;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::{Section, SettingsFrame, TeamFields};
@@ -25,15 +26,15 @@ pub fn NewTeamPage() -> impl IntoView {
         |(viewer, members)| {
             let form = Typed::new(form::of::<CreateTeam>());
             view! {
-                <SettingsFrame viewer section=Section::Teams title="New team">
+                <SettingsFrame viewer section=Section::Teams title=t!(teams.new)>
                     <Card>
                         <Form action={form::action::<CreateTeam>()}>
                             <ErrorSummary errors=form.problems(&LABELS) />
                             <Once />
                             <TeamFields form members />
                             <div class="actions">
-                                <Button variant=Variant::Primary>"Create team"</Button>
-                                <LinkButton href=Section::Teams.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                                <Button variant=Variant::Primary>{t!(teams.create)}</Button>
+                                <LinkButton href=Section::Teams.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                             </div>
                         </Form>
                     </Card>

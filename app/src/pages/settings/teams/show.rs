@@ -6,6 +6,7 @@ use governance::wire::directory::{MemberView, TeamBody, TeamView};
 use leptos::prelude::*;
 use service::accounts::providers::Managed;
 use service::directory::teams;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::{
@@ -25,8 +26,10 @@ pub fn TeamPage() -> impl IntoView {
         let title = team.name.clone();
         let content = match members {
             Some((members, managed)) => view! { <EditTeam team members managed /> }.into_any(),
-            None => view! { <Card title="Members"><Chips things=team.members under="/settings/members" /></Card> }
-                .into_any(),
+            None => {
+                view! { <Card title=t!(teams.members)><Chips things=team.members under="/settings/members" /></Card> }
+                    .into_any()
+            }
         };
         view! { <SettingsFrame viewer section=Section::Teams title>{content}</SettingsFrame> }
     })
@@ -50,7 +53,7 @@ fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: Managed) -> impl 
     let decided = |id| managed.team(MemberId(id), team.id.into());
     let provider = members.iter().find_map(|member| decided(member.id)).unwrap_or_default().to_owned();
     let (theirs, members): (Vec<_>, Vec<_>) = members.into_iter().partition(|member| decided(member.id).is_some());
-    let what = if theirs.is_empty() { "" } else { "which of its people are in this team" };
+    let what = if theirs.is_empty() { "" } else { t!(teams.managed) };
     let theirs = theirs.into_iter().filter(|member| team.members.iter().any(|held| held.id == member.id));
     let theirs = theirs.map(|member| (member.name, ("members[]", member.id.to_string())));
     let (names, kept): (Vec<_>, Vec<_>) = theirs.unzip();
@@ -62,8 +65,8 @@ fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: Managed) -> impl 
     view! {
         <RefusedStep
             form={form::of::<DeleteTeam>()}
-            title="The team wasn't deleted"
-            anyway="Delete anyway"
+            title=t!(teams.not_deleted)
+            anyway=t!(teams.delete_anyway)
             action={form::action::<DeleteTeam>()}
             target=team.id.to_string()
         />
@@ -74,15 +77,14 @@ fn EditTeam(team: TeamView, members: Vec<MemberView>, managed: Managed) -> impl 
                 <TeamFields form stored members />
                 <ManagedFields provider what kept />
                 <ConfirmImpact impact=form.impact() />
-                <div class="actions"><Button variant=Variant::Primary>"Save team"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(teams.save)}</Button></div>
             </Form>
         </Card>
         <Destructive
             id="delete"
-            title="Delete team"
-            text="Its members stay in the organization. Update policies that require this team, or their requests \
-                  can't be approved."
-            question=format!("Delete the team {}?", team.name)
+            title=t!(teams.delete_title)
+            text=t!(teams.delete_text)
+            question=t!(teams.delete_question, name = team.name)
             action={form::action::<DeleteTeam>()}
             target=team.id.to_string()
         />

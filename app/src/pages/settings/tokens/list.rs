@@ -4,6 +4,7 @@ use governance::Permission;
 use governance::wire::directory::TokenView;
 use leptos::prelude::*;
 use service::tokens;
+use words::view;
 
 use crate::components::settings::{ROTATE_LABELS, Section, SettingsFrame, TokenRow};
 use crate::kit::{Card, Column, EmptyState, ErrorSummary, Glyph, LinkButton, Table, Variant};
@@ -37,26 +38,27 @@ async fn load() -> Result<Shown, Refused> {
 fn body(shown: Shown) -> impl IntoView {
     let Shown { viewer, tokens, made, moment } = shown;
     let new = || {
-        view! { <LinkButton href="/settings/tokens/new" variant=Variant::Primary icon=Glyph::Plus>"New token"</LinkButton> }
+        view! { <LinkButton href="/settings/tokens/new" variant=Variant::Primary icon=Glyph::Plus>{t!(tokens.new)}</LinkButton> }
     };
     let actions = (!tokens.is_empty()).then(new);
     let list = if tokens.is_empty() {
         view! {
             <EmptyState
                 icon=Glyph::KeyRound
-                title="No API tokens yet"
-                text="Let your pipeline open and run requests. Tokens can't approve anything."
+                title=t!(tokens.empty_title)
+                text=t!(tokens.empty_text)
             >
                 {new()}
             </EmptyState>
         }
         .into_any()
     } else {
-        let mut columns = ["Name", "Scopes", "Last used", "Expires"].map(Column::text).to_vec();
-        columns.push(Column::actions("Rotate or revoke"));
+        let mut columns =
+            [t!(tokens.name), t!(tokens.scopes), t!(tokens.last_used), t!(tokens.expires)].map(Column::text).to_vec();
+        columns.push(Column::actions(t!(tokens.actions)));
         let reader = viewer.caller.member;
         let rows: Vec<_> = tokens.into_iter().map(|token| view! { <TokenRow token reader moment /> }).collect();
-        view! { <Table caption="API tokens" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(tokens.title) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame
@@ -66,8 +68,8 @@ fn body(shown: Shown) -> impl IntoView {
             actions=actions.map(IntoAny::into_any)
         >
             {made.map(|made| view! { <MadeTokenCard made /> })}
-            <ErrorSummary title="The token wasn't revoked" errors={form::of::<RevokeToken>().problems(&[])} />
-            <ErrorSummary title="The token wasn't rotated" errors={form::of::<RotateToken>().problems(&ROTATE_LABELS)} />
+            <ErrorSummary title=t!(tokens.not_revoked) errors={form::of::<RevokeToken>().problems(&[])} />
+            <ErrorSummary title=t!(tokens.not_rotated) errors={form::of::<RotateToken>().problems(&ROTATE_LABELS)} />
             <Card flush=true>{list}</Card>
         </SettingsFrame>
     }

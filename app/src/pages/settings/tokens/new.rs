@@ -3,6 +3,7 @@
 use governance::Permission;
 use governance::wire::directory::TokenScope;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::settings::{Section, SettingsFrame, lives};
 use crate::form::{Once, Typed};
@@ -21,14 +22,13 @@ pub fn NewTokenPage() -> impl IntoView {
         let usual: Vec<_> = TokenScope::USUAL.iter().map(|scope| scope.key().to_owned()).collect();
         let scopes =
             TokenScope::ALL.iter().map(|scope| Choice::new(scope.key(), scope.says()).hint(scope.key())).collect();
-        let labels = [("name", "Name"), ("scopes", "Scopes"), ("expiresInDays", "Expires")];
+        let labels = [("name", t!(tokens.name)), ("scopes", t!(tokens.scopes)), ("expiresInDays", t!(tokens.expires))];
         view! {
             <SettingsFrame
                 viewer
                 section=Section::Tokens
-                title="New token"
-                description="The token has at most your permissions. It stops working if your account is deactivated. \
-                             You'll see its secret once, on the next page."
+                title=t!(tokens.new)
+                description=t!(tokens.new_description)
             >
                 <Card>
                     <Form action={form::action::<IssueToken>()}>
@@ -36,8 +36,8 @@ pub fn NewTokenPage() -> impl IntoView {
                         <Once />
                         <Field
                             name="name"
-                            label="Name"
-                            hint="What uses the token, such as “deploy pipeline”. Shown in the audit log."
+                            label=t!(tokens.name)
+                            hint=t!(tokens.name_hint)
                             required=true
                             error=form.error("name")
                         >
@@ -45,19 +45,19 @@ pub fn NewTokenPage() -> impl IntoView {
                         </Field>
                         <CheckboxGroup
                             name="scopes[]"
-                            legend="Scopes"
-                            hint="Choose only what's needed. Pipelines need the first three."
+                            legend=t!(tokens.scopes)
+                            hint=t!(tokens.scopes_hint)
                             required=true
                             choices=scopes
                             selected=form.values("scopes", &usual)
                             error=form.error("scopes")
                         />
-                        <Field name="expiresInDays" label="Expires" error=form.error("expiresInDays")>
-                            <Select choices=lives() selected=form.value("expiresInDays", "90") blank="Never" />
+                        <Field name="expiresInDays" label=t!(tokens.expires) error=form.error("expiresInDays")>
+                            <Select choices=lives() selected=form.value("expiresInDays", "90") blank=t!(tokens.never_expires) />
                         </Field>
                         <div class="actions">
-                            <Button variant=Variant::Primary>"Create token"</Button>
-                            <LinkButton href=Section::Tokens.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                            <Button variant=Variant::Primary>{t!(tokens.create)}</Button>
+                            <LinkButton href=Section::Tokens.path() variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

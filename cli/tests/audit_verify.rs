@@ -1,7 +1,7 @@
 //! `countersign audit verify`, as a shell sees it.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
-use governance::audit::{Checkpoint, Entry, Format, Hash, Header, Line, Seal, SigningKey, Writer, link};
+use governance::audit::{Checkpoint, Format, Hash, Header, Line, Seal, SealedEntry, SigningKey, Writer, link};
 use governance::samples::{ANA, noon};
 use governance::wire::audit::{VerificationStatus, VerificationView};
 use serde_json::{Value, json};
@@ -17,8 +17,8 @@ fn key() -> SigningKey {
     SigningKey::from_bytes(&std::array::from_fn(|at| at as u8))
 }
 
-fn entry(sequence: u64) -> Entry {
-    Entry {
+fn entry(sequence: u64) -> SealedEntry {
+    SealedEntry {
         id: format!("0198a000-0000-7000-8000-{sequence:012}").parse().unwrap(),
         organization: NORTHWIND.parse().unwrap(),
         sequence,

@@ -9,7 +9,9 @@
 #[allow(dead_code, reason = "of the organization, only how time is measured is needed here")]
 mod organization;
 
-use governance::audit::{Checkpoint, Entry, Format, Hash, Header, Intact, Seal, SigningKey, Verifier, Writer, link};
+use governance::audit::{
+    Checkpoint, Format, Hash, Header, Intact, Seal, SealedEntry, SigningKey, Verifier, Writer, link,
+};
 use governance::ids::{EventId, OrganizationId, RequestId};
 use governance::samples::{ANA, API, PRODUCTION, noon};
 use governance::{Target, Timestamp};
@@ -31,10 +33,10 @@ fn at(sequence: u64) -> Timestamp {
     noon() + Duration::from_micros(sequence * 1_000_003)
 }
 
-fn entry(sequence: u64) -> Entry {
+fn entry(sequence: u64) -> SealedEntry {
     let id = |kind: u128| Uuid::from_u128((kind << 64) + u128::from(sequence));
     let policy = json!({ "id": id(3), "name": "Production Deploy Gate", "version": 3 });
-    Entry {
+    SealedEntry {
         id: EventId(id(1)),
         organization: ORGANIZATION,
         sequence,

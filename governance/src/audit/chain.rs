@@ -1,7 +1,7 @@
 //! The chain of one organization, followed from a known place.
 
 use super::checkpoint::Checkpoint;
-use super::entry::Entry;
+use super::entry::SealedEntry;
 use super::fault::{Fault, FaultKind, range};
 use super::hash::{Hash, link};
 use super::key::PublicKey;
@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 pub const LOOK_AHEAD: usize = 64;
 
 /// An event with the hash that is stored with it.
-pub type Row = (Entry, Hash);
+pub type Row = (SealedEntry, Hash);
 
 /// A place in the log of an organization up to which everything fits.
 // INVARIANT: `hash` is h(sequence), reached over entries that follow from each other.
@@ -101,7 +101,7 @@ impl Chain {
     }
 
     /// Goes over an event if it fits here, and tells whether it did.
-    pub(super) fn follow(&mut self, entry: &Entry, hash: Hash) -> bool {
+    pub(super) fn follow(&mut self, entry: &SealedEntry, hash: Hash) -> bool {
         let next = entry.organization == self.organization && entry.sequence == self.sequence + 1;
         let fits = next && link(self.hash, entry.digest()) == hash;
         if fits {

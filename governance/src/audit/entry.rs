@@ -15,7 +15,7 @@ use serde_json::Value;
 // INVARIANT: the fields stand in the order of their names, which is that of the canonical form.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Entry {
+pub struct SealedEntry {
     /// Who did it; absent where Countersign itself acted.
     pub actor: Option<MemberId>,
     /// To the microsecond; what is finer is left away.
@@ -44,7 +44,7 @@ pub struct Entry {
     pub seal: Seal,
 }
 
-impl Entry {
+impl SealedEntry {
     /// The entry in RFC 8785 canonical form: what is hashed of version 1.
     pub fn canonical(&self) -> Vec<u8> {
         written(self, self.sequence <= EXACT && plain(&self.detail))

@@ -1,7 +1,7 @@
 //! The export's header, and how an export is written.
 
 use super::checkpoint::Checkpoint;
-use super::entry::Entry;
+use super::entry::SealedEntry;
 use super::hash::Hash;
 use super::instant;
 use super::key::PublicKey;
@@ -91,7 +91,7 @@ impl Writer {
     }
 
     /// An event that is shown, with what proves it, and its hash as the last member.
-    pub fn event(&mut self, entry: &Entry, hash: Hash) {
+    pub fn event(&mut self, entry: &SealedEntry, hash: Hash) {
         self.end_run();
         let mut line = entry.shown();
         line.pop();

@@ -2,7 +2,7 @@
 
 use super::chain::Chain;
 use super::checkpoint::Checkpoint;
-use super::entry::Entry;
+use super::entry::SealedEntry;
 use super::fault::{Fault, FaultKind};
 use super::key::{KeyId, PublicKey};
 use super::seal::Seal;
@@ -34,7 +34,7 @@ impl Keys {
     ///
     /// # Errors
     /// [`FaultKind::UnknownKey`] where it names none of them, [`FaultKind::ForgedErasure`] where that one didn't sign it.
-    pub fn verify_erasure(&self, entry: &Entry) -> Result<(), Fault> {
+    pub fn verify_erasure(&self, entry: &SealedEntry) -> Result<(), Fault> {
         let Seal::Erased(erasure) = &entry.seal else { return Ok(()) };
         let sequence = entry.sequence;
         let key = self.named(erasure.key, sequence, "The erasure in")?;

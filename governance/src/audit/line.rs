@@ -1,7 +1,7 @@
 //! The lines of an export after its header, as they are read.
 
 use super::checkpoint::Checkpoint;
-use super::entry::{Entry, WholeTarget};
+use super::entry::{SealedEntry, WholeTarget};
 use super::export::MOST_DIGESTS;
 use super::hash::Hash;
 use super::instant;
@@ -16,7 +16,7 @@ use serde_json::Value;
 #[derive(Clone, Debug, PartialEq)]
 pub enum Line {
     /// An event, and the hash that is stored with it.
-    Event(Box<Entry>, Hash),
+    Event(Box<SealedEntry>, Hash),
     /// Events that a filter leaves out.
     Omitted(Omitted),
     /// What signs the event before it.
@@ -141,7 +141,7 @@ impl Members {
 
     fn event(self) -> Result<Line, String> {
         let seal = self.seal()?;
-        let entry = Entry {
+        let entry = SealedEntry {
             actor: self.actor,
             at: needed(self.at, "at")?.0,
             detail: self.detail.map_or(Value::Null, |detail| detail.0),

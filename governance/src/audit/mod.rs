@@ -11,7 +11,8 @@
 //! | file | what it holds |
 //! |---|---|
 //! | [`Hash`], [`link`] | the step of the chain |
-//! | [`Entry`] | what is hashed of one event, and in which bytes |
+//! | [`SealedEntry`] | what is hashed of one event, and in which bytes |
+//! | [`Entry`] | the same without a seal, frozen for a released migration |
 //! | [`Seal`], [`Erasure`] | how the digest covers an event's words, and what is left of them once they are erased |
 //! | [`Checkpoint`], [`SigningKey`], [`PublicKey`], [`Keys`] | signatures |
 //! | [`Header`], [`Line`], [`Writer`] | the export |
@@ -39,13 +40,14 @@ mod keys;
 mod line;
 mod naming;
 mod payloads;
+mod released;
 mod seal;
 mod unique;
 mod verify;
 
 pub use chain::{Chain, LOOK_AHEAD, Row};
 pub use checkpoint::Checkpoint;
-pub use entry::Entry;
+pub use entry::SealedEntry;
 pub use export::{BadHeader, Format, Header, MOST_DIGESTS, Writer};
 pub use fault::{Fault, FaultKind};
 pub use hash::{BadHash, Hash, link};
@@ -53,6 +55,7 @@ pub use key::{BadKey, KeyId, PublicKey, Signature, SigningKey};
 pub use keys::Keys;
 pub use line::{BadLine, Line, Omitted};
 pub use payloads::SignedPayloads;
+pub use released::Entry;
 pub use seal::{Erasure, Left, Seal};
 pub use unique::UniqueValue;
 pub use verify::{Intact, Verifier};

@@ -6,7 +6,7 @@
 //! has an answer names the fault. Only what no hash proves is told from the numbers alone.
 
 use super::chain::{Chain, LOOK_AHEAD, Row};
-use super::entry::Entry;
+use super::entry::SealedEntry;
 use super::fault::{Fault, FaultKind, range};
 use super::hash::{Hash, link};
 
@@ -35,7 +35,7 @@ pub fn name(chain: &Chain, rows: &[Row]) -> Fault {
 struct Misfit<'a> {
     chain: &'a Chain,
     next: u64,
-    entry: &'a Entry,
+    entry: &'a SealedEntry,
     hash: Hash,
     rest: &'a [Row],
 }
@@ -161,11 +161,11 @@ impl Misfit<'_> {
 }
 
 /// The hash after an entry, were it of this number.
-fn after(before: Hash, entry: &Entry, sequence: u64) -> Hash {
+fn after(before: Hash, entry: &SealedEntry, sequence: u64) -> Hash {
     if entry.sequence == sequence {
         return link(before, entry.digest());
     }
-    link(before, Entry { sequence, ..entry.clone() }.digest())
+    link(before, SealedEntry { sequence, ..entry.clone() }.digest())
 }
 
 /// "#5 was", "#5 to #9 were".

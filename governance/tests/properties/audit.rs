@@ -3,8 +3,8 @@
 use crate::config;
 use governance::Target;
 use governance::audit::{
-    Chain, Checkpoint, Entry, Fault, FaultKind, Format, Hash, Header, Intact, Line, Row, Seal, SigningKey, Verifier,
-    Writer, link,
+    Chain, Checkpoint, Fault, FaultKind, Format, Hash, Header, Intact, Line, Row, Seal, SealedEntry, SigningKey,
+    Verifier, Writer, link,
 };
 use governance::ids::{BreakGlassSessionId, EnvironmentId, EventId, MemberId, OrganizationId, RequestId, TokenId};
 use governance::ids::{ClusterId, ProjectId};
@@ -58,20 +58,20 @@ prop_compose! {
         detail in any_detail(),
         prominent in any::<bool>(),
         salt in option::of(any::<[u8; 32]>()),
-    ) -> Entry {
+    ) -> SealedEntry {
         let at = noon() + Duration::from_micros(micros);
         let (kind, subject) = texts;
-        Entry {
+        SealedEntry {
             id, organization: ORGANIZATION, sequence: 0, at, actor, token, kind, subject, target, request, session,
             detail, prominent, seal: salt.map_or(Seal::Plain, |salt| Seal::Salted(Hash(salt))),
         }
     }
 }
 
-fn chained(entries: Vec<Entry>) -> Vec<Row> {
+fn chained(entries: Vec<SealedEntry>) -> Vec<Row> {
     let mut last = Hash::GENESIS;
-    let numbered = entries.into_iter().zip(1..).map(|(entry, sequence)| Entry { sequence, ..entry });
-    let row = |entry: Entry| {
+    let numbered = entries.into_iter().zip(1..).map(|(entry, sequence)| SealedEntry { sequence, ..entry });
+    let row = |entry: SealedEntry| {
         last = link(last, entry.digest());
         (entry, last)
     };

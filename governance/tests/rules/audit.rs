@@ -2,8 +2,8 @@
 
 use chrono::TimeDelta;
 use governance::audit::{
-    Chain, Checkpoint, Entry, Fault, FaultKind, Format, Hash, Header, Intact, Keys, Left, Line, Row, Seal, SigningKey,
-    Verifier, Writer, link,
+    Chain, Checkpoint, Fault, FaultKind, Format, Hash, Header, Intact, Keys, Left, Line, Row, Seal, SealedEntry,
+    SigningKey, Verifier, Writer, link,
 };
 use governance::ids::{BreakGlassSessionId, EventId, OrganizationId, RequestId, TokenId};
 use governance::samples::{ANA, API, BO, EU_1, PRODUCTION, noon};
@@ -21,9 +21,9 @@ fn at(sequence: u64) -> Timestamp {
     noon() + Duration::from_micros(sequence * 1_000_001)
 }
 
-fn entry(organization: OrganizationId, sequence: u64) -> Entry {
+fn entry(organization: OrganizationId, sequence: u64) -> SealedEntry {
     let id = |kind: u128| Uuid::from_u128((kind << 64) + u128::from(sequence));
-    Entry {
+    SealedEntry {
         id: EventId(id(7)),
         organization,
         sequence,
@@ -43,9 +43,9 @@ fn entry(organization: OrganizationId, sequence: u64) -> Entry {
 }
 
 /// Stores entries one after the other, as the log does.
-fn chained(entries: impl IntoIterator<Item = Entry>) -> Vec<Row> {
+fn chained(entries: impl IntoIterator<Item = SealedEntry>) -> Vec<Row> {
     let mut last = Hash::GENESIS;
-    let row = |entry: Entry| {
+    let row = |entry: SealedEntry| {
         last = link(last, entry.digest());
         (entry, last)
     };
@@ -120,8 +120,8 @@ fn renumber(rows: &mut [Row]) {
 }
 
 /// An event that never happened.
-fn forged(sequence: u64) -> Entry {
-    Entry { id: EventId(Uuid::from_u128(0xf)), actor: Some(BO), ..entry(NORTHWIND, sequence) }
+fn forged(sequence: u64) -> SealedEntry {
+    SealedEntry { id: EventId(Uuid::from_u128(0xf)), actor: Some(BO), ..entry(NORTHWIND, sequence) }
 }
 
 #[test]
@@ -180,7 +180,7 @@ fn erased(row: &mut Row, key: &SigningKey) {
 }
 
 /// The same erased event with the signature of a key.
-fn signed_by(entry: &Entry, key: &SigningKey) -> Entry {
+fn signed_by(entry: &SealedEntry, key: &SigningKey) -> SealedEntry {
     entry.clone().erased(entry.subject.clone(), entry.detail.clone(), entry.id, key)
 }
 
@@ -202,7 +202,7 @@ fn erased_words_leave_the_log_intact_and_are_counted() {
 
 #[test]
 fn who_has_no_key_cannot_erase_and_nobody_can_change_more_than_words() {
-    let found = |row: usize, forge: &dyn Fn(&mut Entry)| {
+    let found = |row: usize, forge: &dyn Fn(&mut SealedEntry)| {
         let mut rows = log();
         erased(&mut rows[row], &key());
         forge(&mut rows[row].0);
@@ -213,15 +213,15 @@ fn who_has_no_key_cannot_erase_and_nobody_can_change_more_than_words() {
         let forged = (FaultKind::ForgedErasure, sequence);
         assert_eq!(found(row, &|entry| entry.subject.push('.')), forged);
         assert_eq!(found(row, &|entry| entry.detail = Value::Null), forged);
-        let resign = |entry: &mut Entry| *entry = signed_by(entry, &stranger);
+        let resign = |entry: &mut SealedEntry| *entry = signed_by(entry, &stranger);
         assert_eq!(found(row, &resign), (FaultKind::UnknownKey, sequence));
-        let disguise = |entry: &mut Entry| {
+        let disguise = |entry: &mut SealedEntry| {
             resign(entry);
             let Seal::Erased(erasure) = &mut entry.seal else { panic!("{entry:?}") };
             erasure.key = key().public().id();
         };
         assert_eq!(found(row, &disguise), forged);
-        let other = |entry: &mut Entry| {
+        let other = |entry: &mut SealedEntry| {
             let Seal::Erased(erasure) = &mut entry.seal else { panic!("{entry:?}") };
             let (Left::Digest(left) | Left::Words(left)) = &mut erasure.left;
             *left = Hash([1; 32]);
@@ -229,7 +229,7 @@ fn who_has_no_key_cannot_erase_and_nobody_can_change_more_than_words() {
         assert_eq!(found(row, &other), (FaultKind::Edited, sequence));
     }
     // Who did what and when is still covered as it was recorded, even if the key signs something else.
-    let rewrite = |entry: &mut Entry| {
+    let rewrite = |entry: &mut SealedEntry| {
         entry.actor = Some(BO);
         *entry = signed_by(entry, &key());
     };
@@ -375,7 +375,7 @@ fn events_exchanged_between_organizations_are_foreign() {
 #[test]
 fn a_log_rewritten_after_a_checkpoint_names_the_events_since() {
     let rows = log();
-    let mut entries: Vec<Entry> = rows.iter().map(|row| row.0.clone()).collect();
+    let mut entries: Vec<SealedEntry> = rows.iter().map(|row| row.0.clone()).collect();
     entries[59].actor = Some(BO);
     let rewritten = chained(entries);
     assert_eq!(named(exported(&rewritten)), (FaultKind::CheckpointMismatch, 1));

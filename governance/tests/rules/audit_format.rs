@@ -1,6 +1,8 @@
 //! `docs/audit-format.md` says what the code does: its vectors are read from there.
 
-use governance::audit::{Checkpoint, Entry, Hash, Header, Line, PublicKey, Seal, SigningKey, Verifier, Writer, link};
+use governance::audit::{
+    Checkpoint, Hash, Header, Line, PublicKey, Seal, SealedEntry, SigningKey, Verifier, Writer, link,
+};
 use serde_json::Value;
 
 const DOCS: &str = include_str!("../../../docs/audit-format.md");
@@ -73,7 +75,7 @@ fn the_documented_exports_are_intact() {
 const ERASED: &str = "An export with both of her events";
 
 /// An event of version 1 as it is documented.
-fn recorded(canonical: &str) -> Entry {
+fn recorded(canonical: &str) -> SealedEntry {
     let line = format!("{},\"hash\":\"{}\"}}", canonical.strip_suffix('}').unwrap(), Hash::GENESIS);
     let Ok(Line::Event(entry, _)) = Line::read(line.as_bytes()) else { panic!("{line}") };
     *entry
@@ -89,7 +91,7 @@ fn the_documented_event_of_version_2_has_the_documented_digest_and_hash() {
     assert_eq!(left, [Value::from(value("w ")), Value::from(2)]);
     members["detail"] = words["detail"].clone();
     members["subject"] = words["subject"].clone();
-    let entry = Entry { seal: Seal::Salted(value("salt ").parse().unwrap()), ..recorded(&members.to_string()) };
+    let entry = SealedEntry { seal: Seal::Salted(value("salt ").parse().unwrap()), ..recorded(&members.to_string()) };
     assert_eq!(entry.digest().to_string(), value("digest "));
     let before: Hash = values(block("## Test vectors", "text"), "hash ")[2].parse().unwrap();
     assert_eq!(link(before, entry.digest()).to_string(), value("hash "));
@@ -110,7 +112,7 @@ fn the_documented_erasures_are_what_the_documented_key_signs() {
         let before = if shown.sequence == 2 {
             second.clone()
         } else {
-            Entry { subject: "member Ana Ruiz".to_owned(), seal: Seal::Salted(salt), ..(*shown).clone() }
+            SealedEntry { subject: "member Ana Ruiz".to_owned(), seal: Seal::Salted(salt), ..(*shown).clone() }
         };
         let erased = before.erased(shown.subject.clone(), shown.detail.clone(), shown.id, &key);
         assert_eq!(erased, *shown);

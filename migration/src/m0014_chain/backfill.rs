@@ -2,7 +2,7 @@
 //! hashed is fixed by docs/audit-format.md and its test vectors.
 
 use governance::Timestamp;
-use governance::audit::{Entry, Hash, Seal, link};
+use governance::audit::{Entry, Hash, link};
 use governance::ids::OrganizationId;
 use governance::resources::Target;
 use sea_orm_migration::prelude::*;
@@ -114,6 +114,5 @@ fn entry(row: &QueryResult) -> Result<Entry, DbErr> {
         subject: row.try_get("", "subject")?,
         target: (target != Target::ORGANIZATION).then_some(target),
         token: named("token_id")?.map(Into::into),
-        seal: Seal::Plain,
     })
 }

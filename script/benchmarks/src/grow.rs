@@ -1,7 +1,7 @@
 //! Makes an organization larger, straight in its database: what people would do in years.
 
 use anyhow::{Context, Result};
-use governance::audit::{Entry, Hash, Seal, link};
+use governance::audit::{Hash, Seal, SealedEntry, link};
 use governance::ids::{ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId, RequestId, TokenId};
 use governance::{Target, Timestamp};
 use rusqlite::{Connection, Row, params};
@@ -276,7 +276,7 @@ fn add_events(connection: &Connection, organization: Uuid, count: i64) -> Result
                 environment: told.environment.map(EnvironmentId),
                 cluster: told.cluster.map(ClusterId),
             };
-            let entry = Entry {
+            let entry = SealedEntry {
                 actor: told.actor.map(MemberId),
                 at,
                 detail: told.detail.clone(),

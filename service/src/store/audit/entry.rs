@@ -1,7 +1,7 @@
 //! From a row to what is hashed of it.
 
 use crate::store::entities::events;
-use governance::audit::{Entry, Fault, FaultKind, Hash, Row, Seal, UniqueValue};
+use governance::audit::{Fault, FaultKind, Hash, Row, Seal, SealedEntry, UniqueValue};
 use governance::ids::{ClusterId, EnvironmentId, EventId, MemberId, OrganizationId, ProjectId, RequestId, TokenId};
 use governance::resources::Target;
 use serde::Deserialize;
@@ -20,7 +20,7 @@ struct Stored {
 /// # Errors
 /// A [`FaultKind::Edited`] where what happened or what proves it cannot be read, or where the row's kind is another. The
 /// kind stands twice in a row, and people would be shown the one while the other is proved.
-pub fn entry(event: &events::Model) -> Result<Entry, Fault> {
+pub fn entry(event: &events::Model) -> Result<SealedEntry, Fault> {
     let sequence = u64::try_from(event.sequence).unwrap_or_default();
     let edited = |says: String| Fault { sequence, kind: FaultKind::Edited, says };
     let stored: Stored = serde_json::from_str(&event.happening)
@@ -35,7 +35,7 @@ pub fn entry(event: &events::Model) -> Result<Entry, Fault> {
         environment: event.environment_id.map(EnvironmentId),
         cluster: event.cluster_id.map(ClusterId),
     };
-    Ok(Entry {
+    Ok(SealedEntry {
         actor: event.actor_id.map(MemberId),
         at: event.at,
         detail: stored.detail.map(|detail| detail.0).unwrap_or_default(),

@@ -2,7 +2,7 @@
 //!
 //! | file | what happens there |
 //! |---|---|
-//! | `entry` | what is hashed of a row: the one way from a row to an [`Entry`](governance::audit::Entry), for all who append, verify and export |
+//! | `entry` | what is hashed of a row: the one way from a row to an [`SealedEntry`](governance::audit::SealedEntry), for all who append, verify and export |
 //! | `link` | gives new rows their hashes |
 //! | `rows` | reads rows in the log's order, whatever they hold |
 //! | `keys` | the keys that sign |

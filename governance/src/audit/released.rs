@@ -1,0 +1,51 @@
+//! The entry that a released migration builds, field by field. Released migrations never change, so neither can its name
+//! or its fields.
+
+use super::entry::SealedEntry;
+use super::hash::Hash;
+use super::seal::Seal;
+use crate::Timestamp;
+use crate::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId, RequestId, TokenId};
+use crate::resources::Target;
+use serde_json::Value;
+
+/// An event of version 1, for migrations only. Everything else uses [`SealedEntry`], which explains the fields.
+#[derive(Debug)]
+pub struct Entry {
+    pub actor: Option<MemberId>,
+    pub at: Timestamp,
+    pub detail: Value,
+    pub id: EventId,
+    pub kind: String,
+    pub organization: OrganizationId,
+    pub prominent: bool,
+    pub request: Option<RequestId>,
+    pub sequence: u64,
+    pub session: Option<BreakGlassSessionId>,
+    pub subject: String,
+    pub target: Option<Target>,
+    pub token: Option<TokenId>,
+}
+
+impl Entry {
+    /// The digest that the chain hashes.
+    pub fn digest(self) -> Hash {
+        let sealed = SealedEntry {
+            actor: self.actor,
+            at: self.at,
+            detail: self.detail,
+            id: self.id,
+            kind: self.kind,
+            organization: self.organization,
+            prominent: self.prominent,
+            request: self.request,
+            sequence: self.sequence,
+            session: self.session,
+            subject: self.subject,
+            target: self.target,
+            token: self.token,
+            seal: Seal::Plain,
+        };
+        sealed.digest()
+    }
+}

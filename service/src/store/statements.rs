@@ -1,5 +1,6 @@
 //! Where the statements of a [`Tx`](super::Tx) go.
 
+use super::Outage;
 use async_trait::async_trait;
 use sea_orm::{
     ConnectionTrait, DatabaseBackend, DatabaseConnection, DatabaseTransaction, DbErr, ExecResult, QueryResult,
@@ -10,41 +11,76 @@ use sea_orm::{
 #[derive(Debug)]
 pub enum Statements {
     InTransaction(DatabaseTransaction),
-    /// Each on its own.
+    /// Each on its own. Refuses writes.
     Single(DatabaseConnection),
 }
 
-/// Calls the same method of either.
-macro_rules! either {
-    ($statements:expr, $($call:tt)+) => {
-        match $statements {
-            Statements::InTransaction(transaction) => transaction.$($call)+,
-            Statements::Single(pool) => pool.$($call)+,
+impl Statements {
+    /// The transaction that a write needs.
+    fn transaction(&self) -> Result<&DatabaseTransaction, DbErr> {
+        match self {
+            Self::InTransaction(transaction) => Ok(transaction),
+            Self::Single(_) => Err(no_transaction()),
         }
-    };
+    }
 }
 
 #[async_trait]
 impl ConnectionTrait for Statements {
     fn get_database_backend(&self) -> DatabaseBackend {
-        either!(self, get_database_backend())
+        match self {
+            Self::InTransaction(transaction) => transaction.get_database_backend(),
+            Self::Single(pool) => pool.get_database_backend(),
+        }
     }
 
     async fn execute_raw(&self, statement: Statement) -> Result<ExecResult, DbErr> {
-        either!(self, execute_raw(reusable(statement))).await
+        let transaction = self.transaction()?;
+        transaction.execute_raw(reusable(statement)).await
     }
 
     async fn execute_unprepared(&self, sql: &str) -> Result<ExecResult, DbErr> {
-        either!(self, execute_unprepared(sql)).await
+        let transaction = self.transaction()?;
+        transaction.execute_unprepared(sql).await
     }
 
     async fn query_one_raw(&self, statement: Statement) -> Result<Option<QueryResult>, DbErr> {
-        either!(self, query_one_raw(reusable(statement))).await
+        let statement = reusable(statement);
+        match self {
+            Self::InTransaction(transaction) => transaction.query_one_raw(statement).await,
+            Self::Single(pool) => select(statement, move |statement| pool.query_one_raw(statement)).await,
+        }
     }
 
     async fn query_all_raw(&self, statement: Statement) -> Result<Vec<QueryResult>, DbErr> {
-        either!(self, query_all_raw(reusable(statement))).await
+        let statement = reusable(statement);
+        match self {
+            Self::InTransaction(transaction) => transaction.query_all_raw(statement).await,
+            Self::Single(pool) => select(statement, move |statement| pool.query_all_raw(statement)).await,
+        }
     }
+}
+
+/// Sends a query outside a transaction, and once more if its connection to PostgreSQL just broke.
+async fn select<T, F>(statement: Statement, send: impl Fn(Statement) -> F) -> Result<T, DbErr>
+where
+    F: Future<Output = Result<T, DbErr>>,
+{
+    // A write with RETURNING is a query, too.
+    if !statement.sql.starts_with("SELECT") {
+        return Err(no_transaction());
+    }
+    if statement.db_backend == DatabaseBackend::Sqlite {
+        return send(statement).await;
+    }
+    match send(statement.clone()).await {
+        Err(error @ DbErr::Query(_)) if Outage::of(&error) == Some(Outage::Away) => send(statement).await,
+        other => other,
+    }
+}
+
+fn no_transaction() -> DbErr {
+    DbErr::Custom("only SELECT can run outside a transaction".to_owned())
 }
 
 /// SQLite parses and plans a statement anew each time if its limit is a bare parameter, and sea-orm gives every query for one
@@ -59,7 +95,23 @@ fn reusable(mut statement: Statement) -> Statement {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Error;
+    use crate::store::Store;
     use sea_orm::sea_query::Query;
+
+    #[tokio::test]
+    async fn nothing_is_written_outside_a_transaction() {
+        let store = Store::connect("sqlite::memory:").await.unwrap();
+        let tx = store.read_single().await.unwrap();
+        let sql = |text: &str| Statement::from_string(DatabaseBackend::Sqlite, text);
+        let write = "CREATE TABLE notes (number INTEGER)";
+        assert!(matches!(tx.execute_unprepared(write).await, Err(DbErr::Custom(_))));
+        assert!(matches!(tx.execute_raw(sql(write)).await, Err(DbErr::Custom(_))));
+        assert!(matches!(tx.query_one_raw(sql(write)).await, Err(DbErr::Custom(_))));
+        assert!(matches!(tx.query_all_raw(sql(write)).await, Err(DbErr::Custom(_))));
+        assert!(tx.query_one_raw(sql("SELECT 1")).await.unwrap().is_some());
+        assert!(matches!(tx.commit().await, Err(Error::Internal(_))));
+    }
 
     #[test]
     fn no_limit_is_a_bare_parameter_on_sqlite() {

@@ -164,13 +164,14 @@ impl Tx {
     /// Makes it last, and tells those who follow the organizations of which there is something new.
     ///
     /// # Errors
-    /// The database cannot keep it; then nothing happened.
+    /// The database cannot keep it; then nothing happened. An internal error if no transaction was begun.
     pub async fn commit(self) -> Result<(), Error> {
-        // Otherwise it only reads.
-        let Some(Inner { statements: Statements::InTransaction(transaction), turn, changes, changed, page, .. }) =
-            Arc::into_inner(self.0)
-        else {
+        // Only readers share a transaction.
+        let Some(Inner { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0) else {
             return Ok(());
+        };
+        let Statements::InTransaction(transaction) = statements else {
+            return Err(Error::internal("a commit without a transaction"));
         };
         let changed = changed.into_inner().unwrap_or_else(PoisonError::into_inner);
         if let Some(turn) = turn {

@@ -8,6 +8,7 @@ use governance::ids::{MemberId, OrganizationId};
 use governance::policy::approvers::Reach;
 use governance::policy::{Approval, Policy};
 use governance::{Roster, StateName, Timestamp};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use uuid::Uuid;
@@ -19,7 +20,8 @@ const ANSWERS: usize = 8_000_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Answers(Arc<Mutex<(Roster, BTreeMap<MemberId, BySlot>)>>);
 
-type BySlot = Vec<Option<bool>>;
+/// Copied only to add an answer.
+type BySlot = Arc<Vec<Option<bool>>>;
 
 impl Answers {
     fn of(&self, member: MemberId, roster: &Roster) -> BySlot {
@@ -43,7 +45,7 @@ impl All {
     /// The ids of those that need a member's approval, in order. That is what people are told waits for them: the badge, the
     /// inbox and the page's title count nothing else.
     pub(crate) fn needing(&self, member: MemberId, roster: &Roster, now: Timestamp) -> Vec<Uuid> {
-        let approvable = self.approvable(member, roster);
+        let approvable = LazyCell::new(|| self.approvable(member, roster));
         let names: Vec<Approval> = Approval::each_by(member, roster).collect();
         let needs = |request: &Unfinished| {
             let policies = request.awaits.iter().filter_map(|frozen| self.policies.get(frozen));
@@ -56,20 +58,26 @@ impl All {
         let mut known = BTreeMap::new();
         let mut needing = Vec::new();
         let mut answers = self.answers.of(member, roster);
-        answers.resize(self.slots, None);
+        let mut missed = false;
         for request in self.iter().filter(|request| request.is(StateName::Pending, now)) {
-            let work_out = || {
+            if answers.get(request.slot).is_none_or(Option::is_none) {
                 // Which other member opened it makes no difference.
                 let involved =
                     |id: MemberId| names.iter().chain(&request.reviews).any(|one| [one.of, one.by].contains(&id));
                 let alike = (&*request.awaits, &*request.reviews, request.requesters().filter(involved));
-                approvable.has(request, now) && *known.entry(alike).or_insert_with(|| needs(request))
-            };
-            if *answers[request.slot].get_or_insert_with(work_out) {
+                let answer = approvable.has(request, now) && *known.entry(alike).or_insert_with(|| needs(request));
+                let copy = Arc::make_mut(&mut answers);
+                copy.resize(self.slots, None);
+                copy[request.slot] = Some(answer);
+                missed = true;
+            }
+            if answers[request.slot] == Some(true) {
                 needing.push(request.id);
             }
         }
-        self.answers.keep(member, roster, answers);
+        if missed {
+            self.answers.keep(member, roster, answers);
+        }
         needing.sort_by_key(Uuid::as_u128);
         needing
     }

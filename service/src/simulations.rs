@@ -1,5 +1,6 @@
 //! What would happen if somebody asked for an action. Nothing is written.
 
+use crate::blocking::blocking;
 use crate::store::{Tx, facts, requests};
 use crate::{Caller, Error, System};
 use governance::break_glass::Sessions;
@@ -21,7 +22,7 @@ pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) ->
     let (member, now) = (caller.member, system.now());
     // The smallest set that would finish it may take a while to find.
     let work = move || Ok(SimulationView::of(&body.check(&facts, member, now)?, &facts));
-    tokio::task::spawn_blocking(work).await.map_err(Error::internal)?
+    blocking(work).await?
 }
 
 /// What an earlier request asked for, to be tried again. Needs what [`simulate`] needs.

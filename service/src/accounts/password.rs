@@ -1,5 +1,6 @@
 //! Passwords: argon2id, away from the threads that serve, and a few at a time.
 
+use crate::blocking::blocking;
 use crate::store::logins::Login;
 use crate::{Error, System};
 use argon2::password_hash::phc::PasswordHash;
@@ -9,7 +10,6 @@ use governance::FieldErrors;
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::sync::Semaphore;
-use tokio::task::spawn_blocking;
 
 /// How passwords are hashed.
 #[derive(Clone, Debug)]
@@ -76,7 +76,7 @@ impl Hashing {
             let _turn = turn;
             job()
         };
-        spawn_blocking(job).await.map_err(Error::internal)?
+        blocking(job).await?
     }
 }
 

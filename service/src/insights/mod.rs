@@ -68,8 +68,7 @@ async fn figures(
     let days = stored::days(tx, organization, span).await?;
     let newest = organizations::event_sequence(tx, organization).await?;
     let counting = newest - counting::counted(tx, organization).await? > BEHIND;
-    let (total, steps) =
-        tokio::task::spawn_blocking(move || add_up(&days, period, last)).await.map_err(Error::internal)??;
+    let (total, steps) = crate::blocking::blocking(move || add_up(&days, period, last)).await??;
     let roster = &facts.roster;
     Ok(InsightsView {
         period,

@@ -1,6 +1,7 @@
 //! Analysis off the threads that serve requests: few at a time, and what was found is remembered.
 
 use crate::Error;
+use crate::blocking::blocking;
 use chrono::NaiveDate;
 use governance::analysis::PolicyFinding;
 use governance::ids::OrganizationId;
@@ -50,7 +51,7 @@ impl Analyses {
             let _permit = permit;
             work()
         };
-        tokio::task::spawn_blocking(work).await.map_err(Error::internal)
+        blocking(work).await
     }
 
     /// What was found on the same facts on the same day.

@@ -67,7 +67,7 @@ impl User {
         names.into_iter().map(line).find(|name| !name.is_empty() && Uuid::try_parse(name).is_err())
     }
 
-    /// What is wrong with the attributes by which a user is found.
+    /// The errors in `userName` and `externalId`, which identify a user.
     pub fn errors(&self) -> FieldErrors {
         errors("userName", &self.user_name, self.external_id.as_deref())
     }
@@ -82,12 +82,12 @@ pub struct Group {
 }
 
 impl Group {
-    /// The names by which a rule can mean it. At a login, Entra ID names groups by their ids.
+    /// The names that a rule can use for this group. At a login, Entra ID names groups by their ids.
     pub fn names(&self) -> impl Iterator<Item = String> {
         [&self.display_name].into_iter().chain(&self.external_id).map(|name| name.trim().to_owned())
     }
 
-    /// What is wrong with the attributes by which a group is found.
+    /// The errors in `displayName` and `externalId`, which identify a group.
     pub fn errors(&self) -> FieldErrors {
         errors("displayName", &self.display_name, self.external_id.as_deref())
     }

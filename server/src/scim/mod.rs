@@ -1,4 +1,4 @@
-//! SCIM 2.0 (RFC 7643 and 7644) at `/scim/v2`, by which a provider manages an organization's people.
+//! SCIM 2.0 (RFC 7643 and 7644) at `/scim/v2`. Providers use it to manage an organization's people.
 //!
 //! Providers differ from the standard and from each other, so input is read generously: names in any case, booleans as texts,
 //! and attributes that Countersign doesn't keep. What users and groups do to members is in `service::accounts::providers::scim`.

@@ -110,11 +110,17 @@ async fn a_changed_address_does_not_hold_up_a_deactivation() {
 }
 
 #[tokio::test]
-async fn the_last_owner_stays() {
+async fn the_last_owner_stays_but_loses_sessions_and_tokens() {
     let scim = scim().await;
+    let api = &scim.api;
+    let token = api.token(&api.cast.di, &["requests.read"]).await;
+    api.get(&token, "/requests").await.expect(200);
     let user = scim.user("di@example.com").await;
     let refused = scim.set(&user, "active", false).await.expect(400);
     assert!(refused["detail"].as_str().unwrap().contains("Di is the last active owner"), "{refused}");
+    api.get(&scim.di, "/requests").await.expect(401);
+    api.get(&token, "/requests").await.expect(401);
+    assert!(scim.log().await.contains("Okta logged Di out, but couldn't deactivate the last active owner"));
     scim.delete(&format!("/Users/{user}")).await.expect(400);
     assert_eq!(scim.get(&format!("/Users/{user}")).await.expect(200)["active"], true);
 }

@@ -230,16 +230,32 @@ async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> 
         sync.log(name, Happening::MemberDeactivated).await?;
         delegations::end_of_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
-    for token in tokens::usable_of(tx, organization, *id, system.now()).await? {
-        tokens::revoke(tx, token.id, system.now()).await?;
-        let subject = format!("token {}", token.name);
-        events::tell_of(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
-    }
+    revoke_tokens(sync, *id).await?;
     // A session is for all organizations of a login, and no longer opens this one.
     let login = logins::of_member(tx, *id).await?.id;
     if members::memberships(tx, login).await?.is_empty() {
         sessions::delete_of(tx, login, None).await?;
         account_links::delete_of(tx, login).await?;
+    }
+    Ok(())
+}
+
+/// Ends the sessions and API tokens of a member who can't be deactivated because they're the last owner, and logs the attempt.
+pub(super) async fn log_out_last_owner(sync: MemberSync<'_>, id: MemberId) -> Result<(), Error> {
+    let name = sync.roster.member_name(id);
+    let change = format!("logged {name} out, but couldn't deactivate the last active owner");
+    sync.log_change(name, change).await?;
+    revoke_tokens(sync, id).await?;
+    let login = logins::of_member(sync.tx, id).await?.id;
+    sessions::delete_of(sync.tx, login, None).await
+}
+
+async fn revoke_tokens(sync: MemberSync<'_>, member: MemberId) -> Result<(), Error> {
+    let MemberSync { tx, system, organization, .. } = sync;
+    for token in tokens::usable_of(tx, organization, member, system.now()).await? {
+        tokens::revoke(tx, token.id, system.now()).await?;
+        let subject = format!("token {}", token.name);
+        events::tell_of(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
     }
     Ok(())
 }

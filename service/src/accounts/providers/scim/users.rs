@@ -1,6 +1,7 @@
 //! The users of a provider.
 
 use super::{Change, Client, Lookup, Resource, member};
+use crate::directory::grants;
 use crate::requests::superseding::undisturbed;
 use crate::store::scim::users::{self, StoredUser};
 use crate::{Error, System, input};
@@ -60,7 +61,7 @@ pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Er
     undisturbed(|| async {
         let change = Change::begin(system, client).await?;
         let mut user = StoredUser { active: false, ..load(&change, id).await? };
-        Box::pin(member::follow(change.members(), &client.connection, &mut user)).await?;
+        let change = follow(change, &mut user).await?;
         if let Some(member) = user.member.and_then(|id| change.roster.member(id)) {
             member::leave_groups(change.members(), member).await?;
         }
@@ -84,9 +85,26 @@ async fn save(change: Change<'_>, before: Option<&StoredUser>, mut user: StoredU
         Some(before) => user.resource.attributes = User { active: Some(false), ..before.resource.attributes.clone() },
         None => checked?,
     }
-    Box::pin(member::follow(change.members(), &change.client.connection, &mut user)).await?;
+    let change = follow(change, &mut user).await?;
     change.commit().await?;
     Ok(user.resource)
+}
+
+/// Makes a user's member follow it. Deactivating the last owner is refused, but they must not keep what they have open: that
+/// ends in a transaction of its own.
+async fn follow<'a>(change: Change<'a>, user: &mut StoredUser) -> Result<Change<'a>, Error> {
+    let (system, client) = (change.system, change.client);
+    let followed = Box::pin(member::follow(change.members(), &client.connection, user)).await;
+    let Err(error) = followed else { return Ok(change) };
+    let is_refused = !user.active && matches!(error, Error::Invalid(_));
+    let owner = user.member.filter(|id| is_refused && grants::is_last_owner(&change.roster, *id));
+    drop(change);
+    if let Some(owner) = owner {
+        let change = Change::begin(system, client).await?;
+        Box::pin(member::log_out_last_owner(change.members(), owner)).await?;
+        change.commit().await?;
+    }
+    Err(error)
 }
 
 async fn check(change: &Change<'_>, user: &StoredUser) -> Result<(), Error> {

@@ -7,6 +7,7 @@
 use super::{grants, members};
 use crate::audit::signing_key;
 use crate::store::erasures::{self, OpenErasure};
+use crate::store::scim::{connections, users};
 use crate::store::{Tx, events, facts, organizations};
 use crate::{Caller, Error, System, delegations};
 use governance::audit::SigningKey;
@@ -20,12 +21,12 @@ use governance::{Member, Permission, Roster};
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission, [`Error::OwnersOnly`]; [`Error::Invalid`] with the fields of
-/// [`ErasureBody`]; [`Error::Conflict`] for an active member, one who is erased already, and where there is no key to sign
-/// what replaces the words of events.
+/// [`ErasureBody`]; [`Error::Conflict`] for a member who is active here or at a provider, one who is erased already, and
+/// where there is no key to sign what replaces the words of events.
 pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &ErasureBody) -> Result<MemberView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    erasable(&tx, caller, id, body).await?;
+    erasable(&tx, system, caller, id, body).await?;
     drop(tx);
     let key = signing_key(system).await?;
     let tx = system.store.write().await?;
@@ -34,7 +35,7 @@ pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &Erasur
         erasures::erase_texts(&tx, id).await?;
     }
     organizations::lock(&tx, caller.organization).await?;
-    let (member, roster, reason) = erasable(&tx, caller, id, body).await?;
+    let (member, roster, reason) = erasable(&tx, system, caller, id, body).await?;
     let (texts, now) = (body.texts, system.now());
     delegations::end_of_member(&tx, system, caller.organization, caller.actor(), id, &roster).await?;
     let person = erasures::begin(&tx, caller.organization, &member, &roster, texts, now).await?;
@@ -47,6 +48,7 @@ pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &Erasur
 /// The member, everyone, and the reason, if the caller can erase them.
 async fn erasable(
     tx: &Tx,
+    system: &System,
     caller: &Caller,
     id: MemberId,
     body: &ErasureBody,
@@ -63,6 +65,14 @@ async fn erasable(
     }
     if erasures::is_erased(tx, id).await? {
         return Err(Error::Conflict("their personal data is already erased".to_owned()));
+    }
+    // The provider would send them again, and they would be a new, active member.
+    for connection in connections::of_organization(tx, caller.organization).await? {
+        let Some(provider) = system.provider(&connection.issuer) else { continue };
+        if users::of_member(tx, connection.id, id).await?.is_some_and(|user| user.active) {
+            let says = format!("{} is still active at {}. Remove them there first", member.name, provider.name);
+            return Err(Error::Conflict(says));
+        }
     }
     Ok((member, roster, reason))
 }

@@ -126,6 +126,19 @@ async fn the_last_owner_stays_but_loses_sessions_and_tokens() {
 }
 
 #[tokio::test]
+async fn no_one_is_erased_while_the_provider_would_send_them_again() {
+    let scim = scim().await;
+    let user = scim.user(BO).await;
+    scim.by_hand(BO, json!({ "active": false })).await.expect(200);
+    let path = format!("/members/{}/erasure", id(&scim.member(BO).await));
+    let erase = || scim.api.post(&scim.di, &path, json!({ "memberName": "Bo", "reason": "They asked" }));
+    let refused = erase().await.expect(409);
+    assert!(refused.to_string().contains("Bo is still active at Okta"), "{refused}");
+    scim.set(&user, "active", false).await.expect(200);
+    erase().await.expect(200);
+}
+
+#[tokio::test]
 async fn no_rule_lets_an_inactive_user_join() {
     let scim = scim().await;
     scim.rules("", &json!({ "joining": [{ "domain": "example.com", "orgRole": "member" }] })).await.expect(200);

@@ -110,13 +110,32 @@ async fn a_changed_address_does_not_hold_up_a_deactivation() {
 }
 
 #[tokio::test]
-async fn the_last_owner_stays() {
+async fn the_last_owner_stays_but_loses_sessions_and_tokens() {
     let scim = scim().await;
+    let api = &scim.api;
+    let token = api.token(&api.cast.di, &["requests.read"]).await;
+    api.get(&token, "/requests").await.expect(200);
     let user = scim.user("di@example.com").await;
     let refused = scim.set(&user, "active", false).await.expect(400);
     assert!(refused["detail"].as_str().unwrap().contains("Di is the last active owner"), "{refused}");
+    api.get(&scim.di, "/requests").await.expect(401);
+    api.get(&token, "/requests").await.expect(401);
+    assert!(scim.log().await.contains("Okta logged Di out, but couldn't deactivate the last active owner"));
     scim.delete(&format!("/Users/{user}")).await.expect(400);
     assert_eq!(scim.get(&format!("/Users/{user}")).await.expect(200)["active"], true);
+}
+
+#[tokio::test]
+async fn no_one_is_erased_while_the_provider_would_send_them_again() {
+    let scim = scim().await;
+    let user = scim.user(BO).await;
+    scim.by_hand(BO, json!({ "active": false })).await.expect(200);
+    let path = format!("/members/{}/erasure", id(&scim.member(BO).await));
+    let erase = || scim.api.post(&scim.di, &path, json!({ "memberName": "Bo", "reason": "They asked" }));
+    let refused = erase().await.expect(409);
+    assert!(refused.to_string().contains("Bo is still active at Okta"), "{refused}");
+    scim.set(&user, "active", false).await.expect(200);
+    erase().await.expect(200);
 }
 
 #[tokio::test]

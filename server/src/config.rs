@@ -10,9 +10,9 @@ use secrecy::SecretString;
 
 use crate::public_url::PublicUrl;
 
-/// Countersign: approval policies and break-glass for high-risk operations.
+/// The command line. Its help is in `words/help.toml`.
 #[derive(Debug, Parser)]
-#[command(name = "server", version, long_version = version())]
+#[command(name = "server", about = t!(help.about), version, long_version = version())]
 pub struct Cli {
     /// The settings of every subcommand.
     #[command(flatten)]
@@ -24,45 +24,41 @@ pub struct Cli {
 
 /// What `--version` tells; `-V` tells the first part alone.
 fn version() -> String {
-    format!("{} (time zone data {})", env!("CARGO_PKG_VERSION"), governance::zone::edition())
+    t!(help.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
 }
 
 /// What the process can do.
 #[derive(Debug, Clone, Subcommand)]
 pub enum Command {
-    /// Start the server (the default)
+    #[command(about = t!(help.serve))]
     Serve,
-    /// Update the database for this release, then exit
+    #[command(about = t!(help.migrate))]
     Migrate,
-    /// Manage the installation
-    #[command(subcommand)]
+    #[command(subcommand, about = t!(help.admin))]
     Admin(Admin),
-    /// Back up the SQLite database, even while a server runs
+    #[command(about = t!(help.backup))]
     Backup {
-        /// The new backup file. It must not exist yet
+        #[arg(help = t!(help.backup_file))]
         file: PathBuf,
     },
-    /// Manage the key of the audit log
-    #[command(subcommand)]
+    #[command(subcommand, about = t!(help.audit))]
     Audit(Audit),
-    /// Restore a backup of the SQLite database. Stop the server first
+    #[command(about = t!(help.restore))]
     Restore {
-        /// The backup file
+        #[arg(help = t!(help.restore_file))]
         file: PathBuf,
-        /// Replace the existing database
-        #[arg(long)]
+        #[arg(long, help = t!(help.restore_force))]
         force: bool,
     },
-    /// Copy all data to another database, such as from SQLite to PostgreSQL. Stop the server first
+    #[command(about = t!(help.copy))]
     Copy {
-        /// The new, empty database: postgres://… or sqlite://PATH
         #[arg(long, env = "COUNTERSIGN_COPY_TO", hide_env_values = true)]
+        #[arg(help = t!(help.copy_to))]
         to: String,
     },
-    /// Start a demo on this machine. It uses its own database, not DATABASE_URL
+    #[command(about = t!(help.demo))]
     Demo {
-        /// The demo's SQLite database, created again at each start
-        #[arg(long, default_value = "data/demo.db")]
+        #[arg(long, default_value = "data/demo.db", help = t!(help.demo_database))]
         database: PathBuf,
     },
 }
@@ -70,50 +66,47 @@ pub enum Command {
 /// The subcommands of `audit`.
 #[derive(Debug, Clone, Subcommand)]
 pub enum Audit {
-    /// Print the public key that verifies exports
+    #[command(about = t!(help.audit_key))]
     Key,
 }
 
 /// The subcommands of `admin`.
 #[derive(Debug, Clone, Subcommand)]
 pub enum Admin {
-    /// Print a new one-time link for the first set-up
+    #[command(about = t!(help.admin_setup_link))]
     SetupLink,
-    /// Create another organization
+    #[command(about = t!(help.admin_organization))]
     Organization {
-        /// The organization's name
+        #[arg(help = t!(help.admin_organization_name))]
         name: String,
-        /// The owner's email. If they have no login yet, you get an invitation link for them
-        #[arg(long)]
+        #[arg(long, help = t!(help.admin_organization_owner))]
         owner: String,
     },
-    /// Print a one-time link with which someone chooses a new password. This is logged
+    #[command(about = t!(help.admin_password_link))]
     PasswordLink {
-        /// The email address that they log in with
+        #[arg(help = t!(help.admin_email))]
         email: String,
     },
-    /// Print a one-time link that logs an owner in, if single sign-on doesn't work. This is logged
+    #[command(about = t!(help.admin_login_link))]
     LoginLink {
-        /// The email address that they log in with
+        #[arg(help = t!(help.admin_email))]
         email: String,
     },
-    /// Unlink someone's provider accounts, so that they can log in with new ones. This is logged
+    #[command(about = t!(help.admin_unlink_providers))]
     UnlinkProviders {
-        /// The email address that they log in with
+        #[arg(help = t!(help.admin_email))]
         email: String,
     },
-    /// Remove the passkeys and authenticator apps of someone who lost them. This is logged
+    #[command(about = t!(help.admin_remove_factors))]
     RemoveFactors {
-        /// The email address that they log in with
+        #[arg(help = t!(help.admin_email))]
         email: String,
     },
-    /// Unbind a policy that locks everyone out. This needs no approval and is logged. Without POLICY, list the policies
-    /// that lock everyone out
+    #[command(about = t!(help.admin_unbind))]
     Unbind {
-        /// The policy's name or id
+        #[arg(help = t!(help.admin_unbind_policy))]
         policy: Option<String>,
-        /// The organization's slug or name. Required if there are several
-        #[arg(long)]
+        #[arg(long, help = t!(help.admin_unbind_organization))]
         organization: Option<String>,
     },
 }
@@ -124,7 +117,6 @@ pub const DATABASE_URL: &str = "sqlite://data/countersign.db";
 /// The settings of the process.
 #[derive(Debug, Clone, Args)]
 pub struct Config {
-    /// The database: sqlite://PATH or postgres://…
     #[arg(
         long,
         env = "DATABASE_URL",
@@ -132,52 +124,50 @@ pub struct Config {
         hide_env_values = true,
         global = true
     )]
+    #[arg(help = t!(help.database_url))]
     pub database_url: String,
-    /// Update a SQLite database for this release without backing it up first
     #[arg(
         long,
         env = "COUNTERSIGN_SKIP_MIGRATION_BACKUP",
         value_parser = FalseyValueParser::new(),
         global = true
     )]
+    #[arg(help = t!(help.skip_migration_backup))]
     pub skip_migration_backup: bool,
-    /// Address and port to listen on. Port 0 chooses a free one
     #[arg(long, env = "COUNTERSIGN_LISTEN", default_value = "127.0.0.1:3000", global = true)]
+    #[arg(help = t!(help.listen))]
     pub listen: SocketAddr,
-    /// The URL that people open, such as https://tools.example.com/countersign. Defaults to http:// and the listening
-    /// address
     #[arg(long, env = "COUNTERSIGN_PUBLIC_URL", global = true)]
+    #[arg(help = t!(help.public_url))]
     pub public_url: Option<PublicUrl>,
-    /// Read the client's address from X-Forwarded-For. Use this only behind a proxy that sets it
     #[arg(
         long,
         env = "COUNTERSIGN_TRUST_PROXY",
         value_parser = FalseyValueParser::new(),
         global = true
     )]
+    #[arg(help = t!(help.trust_proxy))]
     pub trust_proxy: bool,
-    /// Log format
     #[arg(long, env = "COUNTERSIGN_LOG", value_enum, default_value = "human", global = true)]
+    #[arg(help = t!(help.log))]
     pub log: LogFormat,
-    /// Address and port for Prometheus metrics. Off by default
     #[arg(long, env = "COUNTERSIGN_METRICS_LISTEN", global = true)]
+    #[arg(help = t!(help.metrics_listen))]
     pub metrics_listen: Option<SocketAddr>,
-    /// File with the secret key that signs the audit log, as 64 hexadecimal digits. By default, the key is stored in the
-    /// database
     #[arg(long, env = "COUNTERSIGN_AUDIT_KEY_FILE", global = true)]
+    #[arg(help = t!(help.audit_key_file))]
     pub audit_key_file: Option<PathBuf>,
-    /// Folder for signed exports of payloads, which are written before payloads are removed. Without it, they are removed
-    /// without an export
     #[arg(long, env = "COUNTERSIGN_PAYLOAD_EXPORTS", global = true)]
+    #[arg(help = t!(help.payload_exports))]
     pub payload_exports: Option<PathBuf>,
-    /// Requests that an API token can send per minute. 0 means no limit
     #[arg(long, env = "COUNTERSIGN_TOKEN_REQUESTS_PER_MINUTE", default_value_t = 600, global = true)]
+    #[arg(help = t!(help.token_requests_per_minute))]
     pub token_requests_per_minute: u32,
-    /// Private networks that webhooks can call, separated by commas: 10.20.0.0/16,::1
     #[arg(long, env = "COUNTERSIGN_WEBHOOK_NETWORKS", value_delimiter = ',', global = true)]
+    #[arg(help = t!(help.webhook_networks))]
     pub webhook_networks: Vec<Network>,
-    /// Folder with the built site, instead of the one inside the program
     #[arg(long, env = "LEPTOS_SITE_ROOT", global = true)]
+    #[arg(help = t!(help.site_root))]
     pub site_root: Option<PathBuf>,
     /// Where emails go out
     #[command(flatten)]
@@ -193,86 +183,85 @@ pub struct Config {
 /// Where emails go out. Without it there are none.
 #[derive(Debug, Clone, Default, Args)]
 pub struct Mail {
-    /// Mail server: smtps://USER:PASSWORD@HOST, smtp://HOST:PORT?tls=required, or file:///FOLDER, which writes one file
-    /// per email. Without it, no emails are sent
     #[arg(long, env = "COUNTERSIGN_SMTP_URL", hide_env_values = true, global = true)]
+    #[arg(help = t!(help.smtp_url))]
     pub smtp_url: Option<SecretString>,
-    /// File with the password for the mail server
     #[arg(long, env = "COUNTERSIGN_SMTP_PASSWORD_FILE", global = true)]
+    #[arg(help = t!(help.smtp_password_file))]
     pub smtp_password_file: Option<PathBuf>,
-    /// Sender of emails, such as `Countersign <countersign@example.com>`
     #[arg(long, env = "COUNTERSIGN_MAIL_FROM", global = true)]
+    #[arg(help = t!(help.mail_from))]
     pub mail_from: Option<String>,
 }
 
 /// Providers with whose accounts people log in. Without one, they log in with passwords.
 #[derive(Debug, Clone, Default, Args)]
 pub struct SingleSignOn {
-    /// Issuer URL of the OpenID Connect provider for single sign-on, such as https://acme.okta.com
     #[arg(long, env = "COUNTERSIGN_OIDC_ISSUER", global = true)]
+    #[arg(help = t!(help.oidc_issuer))]
     pub oidc_issuer: Option<String>,
-    /// Name of the provider on the login page. Defaults to the host of its issuer URL
     #[arg(long, env = "COUNTERSIGN_OIDC_NAME", global = true)]
+    #[arg(help = t!(help.oidc_name))]
     pub oidc_name: Option<String>,
-    /// Client ID that the provider gave this server
     #[arg(long, env = "COUNTERSIGN_OIDC_CLIENT_ID", global = true)]
+    #[arg(help = t!(help.oidc_client_id))]
     pub oidc_client_id: Option<String>,
-    /// Client secret that the provider gave this server
     #[arg(long, env = "COUNTERSIGN_OIDC_CLIENT_SECRET", hide_env_values = true, global = true)]
+    #[arg(help = t!(help.oidc_client_secret))]
     pub oidc_client_secret: Option<SecretString>,
-    /// File with the client secret
     #[arg(long, env = "COUNTERSIGN_OIDC_CLIENT_SECRET_FILE", global = true)]
+    #[arg(help = t!(help.oidc_client_secret_file))]
     pub oidc_client_secret_file: Option<PathBuf>,
-    /// Domains of the email addresses that can log in with the provider, separated by commas. Any by default
     #[arg(long, env = "COUNTERSIGN_OIDC_EMAIL_DOMAINS", value_delimiter = ',', global = true)]
+    #[arg(help = t!(help.oidc_email_domains))]
     pub oidc_email_domains: Vec<String>,
-    /// Claim that lists the groups of a person, such as groups. Needed to use groups for teams and org roles
     #[arg(long, env = "COUNTERSIGN_OIDC_GROUP_CLAIM", global = true)]
+    #[arg(help = t!(help.oidc_group_claim))]
     pub oidc_group_claim: Option<String>,
-    /// Scopes to request besides openid, profile and email, separated by commas
     #[arg(long, env = "COUNTERSIGN_OIDC_SCOPES", value_delimiter = ',', global = true)]
+    #[arg(help = t!(help.oidc_scopes))]
     pub oidc_scopes: Vec<String>,
-    /// JSON file with several providers
     #[arg(long, env = "COUNTERSIGN_OIDC_PROVIDERS_FILE", global = true)]
+    #[arg(help = t!(help.oidc_providers_file))]
     pub oidc_providers_file: Option<PathBuf>,
-    /// Private networks in which providers can be, separated by commas: 10.20.0.0/16,::1
     #[arg(long, env = "COUNTERSIGN_OIDC_NETWORKS", value_delimiter = ',', global = true)]
+    #[arg(help = t!(help.oidc_networks))]
     pub oidc_networks: Vec<Network>,
-    /// After how many hours people must log in with their provider again, from 1 to 168
     #[arg(long, env = "COUNTERSIGN_OIDC_SESSION_HOURS", global = true, default_value_t = 24)]
     #[arg(value_parser = clap::value_parser!(u8).range(1..=168))]
+    #[arg(help = t!(help.oidc_session_hours))]
     pub oidc_session_hours: u8,
-    /// Turn off passwords, so that everyone uses single sign-on. Owners can still get in with `server admin login-link`
     #[arg(long, env = "COUNTERSIGN_DISABLE_PASSWORDS", value_parser = FalseyValueParser::new(), global = true)]
+    #[arg(help = t!(help.disable_passwords))]
     pub disable_passwords: bool,
 }
 
 /// The first organization and its owner, created at the first start and ignored afterwards.
 #[derive(Debug, Clone, Default, Args)]
 pub struct Bootstrap {
-    /// Name of the first organization
     #[arg(long, env = "COUNTERSIGN_BOOTSTRAP_ORGANIZATION", global = true)]
+    #[arg(help = t!(help.bootstrap_organization))]
     pub bootstrap_organization: Option<String>,
-    /// Email of the first owner
     #[arg(long, env = "COUNTERSIGN_BOOTSTRAP_EMAIL", global = true)]
+    #[arg(help = t!(help.bootstrap_email))]
     pub bootstrap_email: Option<String>,
-    /// Password of the first owner
     #[arg(long, env = "COUNTERSIGN_BOOTSTRAP_PASSWORD", hide_env_values = true, global = true)]
+    #[arg(help = t!(help.bootstrap_password))]
     pub bootstrap_password: Option<SecretString>,
-    /// File with the password of the first owner
     #[arg(long, env = "COUNTERSIGN_BOOTSTRAP_PASSWORD_FILE", global = true, conflicts_with = "bootstrap_password")]
+    #[arg(help = t!(help.bootstrap_password_file))]
     pub bootstrap_password_file: Option<PathBuf>,
-    /// API token with all scopes for the first owner
     #[arg(long, env = "COUNTERSIGN_BOOTSTRAP_TOKEN", hide_env_values = true, global = true)]
+    #[arg(help = t!(help.bootstrap_token))]
     pub bootstrap_token: Option<SecretString>,
 }
 
 /// The shape of a log line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum LogFormat {
-    /// For a terminal
+    #[value(help = t!(help.log_human))]
     Human,
-    /// One JSON object per line
+    #[value(help = t!(help.log_json))]
     Json,
 }
 

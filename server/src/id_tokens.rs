@@ -52,7 +52,7 @@ impl IdTokens {
         let text = text.trim();
         let Unverified { iss, aud } = payload(text)?;
         if !job::trusts(system, &iss).await? {
-            return Err(refused(format!("no service account trusts ID tokens from {iss}")));
+            return Err(refused(t!(problems.issuer_not_trusted, issuer = iss)));
         }
         let all = match aud {
             Audience::One(one) => vec![one],
@@ -61,11 +61,11 @@ impl IdTokens {
         let ours = system.base_url();
         let Some(audience) = all.iter().find(|audience| audience.trim_end_matches('/') == ours) else {
             let others = all.join(", ");
-            return Err(refused(format!("this ID token is for {others}. Request one for the audience {ours}")));
+            return Err(refused(t!(problems.other_audience, audiences = others, audience = ours)));
         };
         let now = system.now();
         let away =
-            |error: Unread| Problem::new(&kinds::ISSUER_AWAY, format!("the keys of {iss} can't be fetched: {error}"));
+            |error: Unread| Problem::new(&kinds::ISSUER_AWAY, t!(problems.keys_not_fetched, issuer = iss, error));
         let published = self.0.published(&iss, now).await.map_err(away)?;
         let until = match check(text, &published.keys, &iss, audience, now) {
             // The issuer may have a new key.
@@ -75,7 +75,7 @@ impl IdTokens {
             }
             checked => checked,
         };
-        let until = until.map_err(|error| refused(format!("this ID token isn't valid: {}", in_words(&error))))?;
+        let until = until.map_err(|error| refused(t!(problems.id_token_invalid, why = in_words(&error))))?;
         Ok((payload(text)?, until))
     }
 }
@@ -100,7 +100,7 @@ fn check(
 
 /// What stands in an ID token, genuine or not.
 fn payload<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
-    let unreadable = || refused("this isn't an ID token of a job at GitHub or GitLab".to_owned());
+    let unreadable = || refused(t!(problems.not_an_id_token).to_owned());
     let payload = text.split('.').nth(1).ok_or_else(unreadable)?;
     let payload = URL_SAFE_NO_PAD.decode(payload).map_err(|_| unreadable())?;
     serde_json::from_slice(&payload).map_err(|_| unreadable())
@@ -113,8 +113,8 @@ fn refused(why: String) -> Problem {
 /// What is wrong, to follow a colon.
 fn in_words(error: &ClaimsVerificationError) -> String {
     match error {
-        ClaimsVerificationError::Expired(_) => "it has expired".to_owned(),
-        ClaimsVerificationError::SignatureVerification(_) => "its signature isn't the issuer's".to_owned(),
+        ClaimsVerificationError::Expired(_) => t!(problems.id_token_expired).to_owned(),
+        ClaimsVerificationError::SignatureVerification(_) => t!(problems.id_token_signature).to_owned(),
         other => other.to_string(),
     }
 }

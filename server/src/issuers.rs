@@ -150,7 +150,7 @@ impl Issuers {
         let about: Value = self.read(&url).await?;
         let discovery = Discovery::deserialize(&about).map_err(|_| no_issuer(&url))?;
         if discovery.issuer != issuer {
-            return Err(Unread::Unusable(format!("{issuer} says that it's {}", discovery.issuer)));
+            return Err(Unread::Unusable(t!(problems.issuer_differs, issuer, other = discovery.issuer)));
         }
         let keys = self.read(&discovery.jwks_uri).await?;
         Ok(Arc::new(Published { about, keys, at: now }))
@@ -162,14 +162,14 @@ impl Issuers {
         let answer = self.connections.call(request).await.map_err(|fault| Unread::Away(fault.to_string()))?;
         match answer.status() {
             StatusCode::OK => serde_json::from_slice(answer.body()).map_err(|_| no_issuer(url)),
-            status if status.is_server_error() => Err(Unread::Away(format!("{url} answers with {status}"))),
-            status => Err(Unread::Unusable(format!("{url} answers with {status}"))),
+            status if status.is_server_error() => Err(Unread::Away(t!(problems.issuer_status, url, status))),
+            status => Err(Unread::Unusable(t!(problems.issuer_status, url, status))),
         }
     }
 }
 
 fn no_issuer(url: &str) -> Unread {
-    Unread::Unusable(format!("{url} doesn't answer as an issuer of ID tokens"))
+    Unread::Unusable(t!(problems.not_an_issuer, url))
 }
 
 /// What is asked of issuers and providers goes through connections, which decide what may be called.
@@ -193,7 +193,7 @@ async fn call(connections: &Connections, request: HttpRequest) -> Result<HttpRes
     while let Some(chunk) = response.chunk().await.map_err(|error| fault(&error))? {
         body.extend_from_slice(&chunk);
         if body.len() > MOST {
-            return Err(Fault::Connection(format!("the answer is larger than {MOST} bytes")));
+            return Err(Fault::Connection(t!(problems.answer_too_large, most = MOST)));
         }
     }
     let mut answer = HttpResponse::new(body);

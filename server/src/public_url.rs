@@ -72,10 +72,9 @@ impl PublicUrl {
     /// What to tell the administrator at the start.
     pub fn warning(&self) -> Option<String> {
         if self.is_empty() {
-            return Some(format!("COUNTERSIGN_PUBLIC_URL is empty. Set it to a URL such as {EXAMPLE}"));
+            return Some(t!(settings.url_empty, example = EXAMPLE));
         }
-        self.guessed
-            .then(|| format!("COUNTERSIGN_PUBLIC_URL has no scheme, so {self} is used. Add https:// or http://"))
+        self.guessed.then(|| t!(settings.url_without_scheme, url = self))
     }
 }
 
@@ -94,7 +93,7 @@ impl FromStr for PublicUrl {
             return Ok(Self::default());
         }
         if let Some(meant) = mistyped(text) {
-            return Err(format!("use {meant}"));
+            return Err(t!(settings.use_url, url = meant));
         }
         let parse = |text: &str| Url::parse(text).ok().filter(Url::has_host);
         let guessed = !text.contains("://");
@@ -105,25 +104,23 @@ impl FromStr for PublicUrl {
             parse(text)
         };
         let url = url.filter(|url| matches!(url.scheme(), "https" | "http") && !text.starts_with('/'));
-        let url = url.ok_or_else(|| format!("use a URL such as {EXAMPLE}"))?;
+        let url = url.ok_or_else(|| t!(settings.use_example, example = EXAMPLE))?;
 
         let (origin, path) = (url.origin().ascii_serialization(), url.path().trim_end_matches('/'));
         let first = path.split('/').nth(1).unwrap_or_default();
         let is_own = OWN.contains(&first);
         if url.query().is_some() || url.fragment().is_some() || !url.username().is_empty() || url.password().is_some() {
-            return Err(format!("use {origin}{}", if is_own { "" } else { path }));
+            return Err(t!(settings.use_origin, origin, path = if is_own { "" } else { path }));
         }
         if is_own {
-            return Err(format!(
-                "Countersign has its own pages at /{first}. Use another path, such as {origin}/countersign"
-            ));
+            return Err(t!(settings.path_is_taken, path = first, origin));
         }
         if guessed && path.starts_with("//") {
-            return Err(format!("use a URL such as {EXAMPLE}"));
+            return Err(t!(settings.use_example, example = EXAMPLE));
         }
         let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.~/".contains(&byte);
         if path.contains("//") || !path.bytes().all(plain) {
-            return Err(format!("use a path of letters and digits, such as {origin}/countersign"));
+            return Err(t!(settings.use_plain_path, origin));
         }
         let scheme = if guessed { format!("{}://", url.scheme()) } else { String::new() };
         Ok(Self { text: format!("{scheme}{}", text.trim_end_matches('/')), path: path.to_owned(), origin, guessed })

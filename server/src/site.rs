@@ -45,13 +45,8 @@ pub fn has_wasm() -> bool {
 /// What to tell the administrator at the start.
 pub fn warning(config: &Config) -> Option<String> {
     match folder(config) {
-        Some(folder) if !folder.is_dir() => Some(format!(
-            "pages have no styles, because {} is missing. Set the folder of the built site with --site-root",
-            folder.display()
-        )),
-        None if !has_wasm() => {
-            Some("this server was built without wasm. Use the Preview button in the policy editor".to_owned())
-        }
+        Some(folder) if !folder.is_dir() => Some(t!(settings.site_missing, folder = folder.display())),
+        None if !has_wasm() => Some(t!(settings.no_wasm).to_owned()),
         _ => None,
     }
 }

@@ -16,16 +16,14 @@ pub fn in_words(error: &rustls::Error) -> String {
     let rustls::Error::InvalidCertificate(bad) = error else { return error.to_string() };
     let says = match bad {
         Bad::UnknownIssuer => {
-            "the certificate was issued by an unknown authority (UnknownIssuer). If the authority is your own, add its \
-             certificate to the file that SSL_CERT_FILE names, and restart the server"
+            t!(email.certificate_unknown)
         }
-        Bad::Expired | Bad::ExpiredContext { .. } => "the certificate has expired. Renew it there",
+        Bad::Expired | Bad::ExpiredContext { .. } => t!(email.certificate_expired),
         Bad::NotValidYet | Bad::NotValidYetContext { .. } => {
-            "the certificate isn't valid yet. Check the clocks of both machines"
+            t!(email.certificate_not_yet_valid)
         }
         Bad::Other(other) if format!("{other:?}").contains("CaUsedAsEndEntity") => {
-            "the certificate is an authority's own, not a server's (CaUsedAsEndEntity). Issue one for the server with \
-             basicConstraints=CA:FALSE, and add its issuer to the file that SSL_CERT_FILE names"
+            t!(email.certificate_of_authority)
         }
         // These name what they expected.
         other => return other.to_string(),

@@ -45,7 +45,7 @@ impl Caller {
     pub fn scope(&self, needed: TokenScope) -> Result<(), Error> {
         match &self.token {
             Some(token) if !token.scopes.contains(&needed) => {
-                Err(Error::TokenForbidden(format!("this token needs the scope {}", needed.key())))
+                Err(Error::TokenForbidden(t!(errors.token_needs_scope, scope = needed.key())))
             }
             _ => Ok(()),
         }
@@ -54,7 +54,7 @@ impl Caller {
     /// Refuses tokens: what only a person may do.
     pub fn in_person(&self, what: &str) -> Result<(), Error> {
         match self.token {
-            Some(_) => Err(Error::TokenForbidden(format!("API tokens can't {what}"))),
+            Some(_) => Err(Error::TokenForbidden(t!(errors.tokens_cannot, action = what))),
             None => Ok(()),
         }
     }
@@ -75,7 +75,7 @@ impl Caller {
             | Permission::BreakGlassInitiate
             | Permission::BreakGlassRevoke
             | Permission::BreakGlassReview
-            | Permission::SecurityAlerts => self.in_person("use this permission"),
+            | Permission::SecurityAlerts => self.in_person(t!(errors.use_permission)),
         }
     }
 }

@@ -15,7 +15,7 @@ pub async fn installation(from: &Store, to: &Store) -> Result<u64, Error> {
         let Some(fault) = audit::first_fault(&to, organization).await? else { continue };
         // A log that was broken before is copied with its fault, and stays so for all to see.
         if audit::first_fault(&from, organization).await?.as_ref() != Some(&fault) {
-            return Err(Error::Conflict(format!("the copy of the audit log differs: {fault}")));
+            return Err(Error::Conflict(t!(database.audit_log_differs, fault)));
         }
         tracing::warn!(%organization, %fault, "the audit log was already broken before the copy");
     }

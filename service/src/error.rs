@@ -2,7 +2,6 @@
 
 use crate::store::Outage;
 use governance::impact::Impact;
-use governance::policy::quorum::count_of;
 use governance::{FieldErrors, Permission, Refusal};
 use opaque::Opaque;
 use thiserror::Error;
@@ -14,56 +13,56 @@ pub enum Error {
     #[error(transparent)]
     Refused(#[from] Refusal),
     /// Malformed input, field by field.
-    #[error("some fields aren't valid")]
+    #[error("{}", t!(errors.invalid))]
     Invalid(FieldErrors),
     /// It does not exist, or not in the caller's organization. Holds what was looked for.
-    #[error("{0} not found")]
+    #[error("{}", t!(errors.not_found, thing = .0))]
     NotFound(&'static str),
     /// Nobody is authenticated, or no longer.
-    #[error("authentication is required")]
+    #[error("{}", t!(errors.unauthenticated))]
     Unauthenticated,
     /// The email address is unknown or the password is not its; nobody is told which.
-    #[error("the email address or the password is wrong")]
+    #[error("{}", t!(errors.bad_credentials))]
     BadCredentials,
     /// The organization requires a second factor, and the member has none.
-    #[error("this organization requires a second factor. Add a passkey or an authenticator app to your account first")]
+    #[error("{}", t!(errors.second_factor_missing))]
     SecondFactorMissing,
     /// The ID token of a job isn't accepted; holds why.
     #[error("{0}")]
     IdToken(String),
     /// The caller lacks the permission.
-    #[error("you need the permission {} for that", .0.key())]
+    #[error("{}", t!(errors.forbidden, permission = .0.key()))]
     Forbidden(Permission),
     /// The token lacks the scope, or tokens cannot do this at all.
     #[error("{0}")]
     TokenForbidden(String),
     /// Only owners grant or take the role owner, and deactivate or reactivate one another.
-    #[error("only an owner can do that")]
+    #[error("{}", t!(errors.owners_only))]
     OwnersOnly,
     /// The token acts for another member, who alone may have its secret.
-    #[error("only the token's owner can rotate it. You can revoke it")]
+    #[error("{}", t!(errors.not_your_token))]
     NotYourToken,
     /// It clashes with what is there, or with what somebody else just did.
     #[error("{0}")]
     Conflict(String),
     /// Somebody acts at this moment on what it changes besides; trying again helps.
-    #[error("someone else is changing the same data. Try again")]
+    #[error("{}", t!(errors.busy))]
     Busy,
     /// It would make policies or requests impossible, or change memberships that it doesn't name, and the caller has not
     /// confirmed just that.
-    #[error("{}. Confirm it to continue", .0.says())]
+    #[error("{}", t!(errors.unconfirmed, impact = .0.says()))]
     Unconfirmed(Impact),
     /// Too many attempts; holds the seconds to wait.
-    #[error("too many attempts. Try again in {}", seconds(*.0))]
+    #[error("{}", t!(errors.too_many_attempts, count = *.0))]
     TooMany(u64),
     /// An API token was used too often; holds the seconds to wait.
-    #[error("this token sent too many requests. Try again in {}", seconds(*.0))]
+    #[error("{}", t!(errors.rate_limited, count = *.0))]
     RateLimited(u64),
     /// The database can't do its work for now.
     #[error(transparent)]
     Unavailable(#[from] Outage),
     /// Our fault. The text is for the log, never for the caller.
-    #[error("internal error")]
+    #[error("{}", t!(errors.internal))]
     Internal(#[source] Opaque),
 }
 
@@ -83,10 +82,6 @@ impl Error {
     pub fn internal(cause: impl std::fmt::Display) -> Self {
         Self::Internal(Opaque(cause.to_string()))
     }
-}
-
-fn seconds(count: u64) -> String {
-    count_of(usize::try_from(count).unwrap_or(usize::MAX), "second")
 }
 
 mod opaque {

@@ -13,9 +13,9 @@ use uuid::Uuid;
 pub fn email(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = text.trim().to_lowercase();
     if text.is_empty() {
-        errors.add(field, "is required");
+        errors.add(field, t!(errors.required));
     } else if !is_email(&text) {
-        errors.add(field, "isn't an email address");
+        errors.add(field, t!(errors.not_an_email));
     }
     text
 }
@@ -48,7 +48,7 @@ pub fn name(errors: &mut FieldErrors, field: &str, text: &str) -> String {
 pub fn environment_name(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = required_line(errors, field, text, 63);
     if text.contains('/') {
-        errors.add(field, "must not contain '/'. Add a name like that as another name");
+        errors.add(field, t!(errors.name_has_slash));
     }
     no_id(errors, field, &text);
     text
@@ -59,7 +59,7 @@ pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let before = errors.0.len();
     let text = fields::slug(errors, field, text);
     if let Some(error) = errors.0.get_mut(before).filter(|_| text.contains(['/', ':', '@'])) {
-        error.message.push_str(". Add a name like that as another name");
+        error.message.push_str(t!(errors.use_an_alias));
     }
     no_id(errors, field, &text);
     text
@@ -71,7 +71,7 @@ const ALIASES_MOST: usize = 50;
 /// Other names of a resource that is called `name`, as pipelines and other systems write them. Each stands once.
 pub fn aliases(errors: &mut FieldErrors, field: &str, texts: &[String], name: &str) -> Vec<String> {
     if texts.len() > ALIASES_MOST {
-        errors.add(field, format!("must be at most {ALIASES_MOST} names"));
+        errors.add(field, t!(errors.too_many_aliases, most = ALIASES_MOST));
         return Vec::new();
     }
     let mut aliases: Vec<String> = Vec::new();
@@ -97,7 +97,7 @@ pub fn labels(errors: &mut FieldErrors, place: Place, typed: Option<&Labels>, di
 /// Refuses names and slugs that could be taken for the id of something else.
 fn no_id(errors: &mut FieldErrors, field: &str, text: &str) {
     if Uuid::try_parse(text).is_ok() {
-        errors.add(field, "must not look like an id");
+        errors.add(field, t!(errors.looks_like_id));
     }
 }
 

@@ -29,7 +29,7 @@ pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
 /// # Errors
 /// [`Error::Unauthenticated`] where the caller is no active member any more. Tokens have no pages.
 pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNews, Error> {
-    caller.in_person("follow live updates")?;
+    caller.in_person(t!(errors.follow_live_updates))?;
     let organization = caller.organization;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

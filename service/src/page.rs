@@ -28,7 +28,7 @@ impl Seek {
 
     /// The place after which to go on.
     pub fn place<T: FromStr>(&self) -> Result<Option<T>, Error> {
-        let parse = |text: &str| text.parse().map_err(|_| Error::field("after", "isn't the `next` of a page"));
+        let parse = |text: &str| text.parse().map_err(|_| Error::field("after", t!(errors.not_a_page)));
         self.after.as_deref().map(parse).transpose()
     }
 

@@ -36,12 +36,12 @@ pub async fn of_policy(
     let facts = facts::load(&tx, caller.organization).await?;
     let days = days(body.days)?;
     let (version, template) = match (&body.policy, body.version) {
-        (Some(_), Some(_)) => return Err(Error::field("version", "must be a version or a draft, not both")),
+        (Some(_), Some(_)) => return Err(Error::field("version", t!(policies.version_or_draft))),
         (Some(draft), None) => (None, draft.check_for_save(&facts.roster, facts.directory.actions())?),
         (None, wanted) => {
             let wanted = wanted.unwrap_or(stored.current.version);
             let saved = policies::version(&tx, id, wanted).await.map_err(|error| match error {
-                Error::NotFound(_) => Error::field("version", format!("version {wanted} not found")),
+                Error::NotFound(_) => Error::field("version", t!(policies.version_not_found, version = wanted)),
                 other => other,
             })?;
             (Some(saved.version), saved.template)
@@ -87,7 +87,7 @@ fn days(wanted: Option<u32>) -> Result<u32, Error> {
     if (1..=DAYS_MOST).contains(&days) {
         Ok(days)
     } else {
-        Err(Error::field("days", format!("must be 1 to {DAYS_MOST}")))
+        Err(Error::field("days", t!(policies.days_range, most = DAYS_MOST)))
     }
 }
 
@@ -99,9 +99,7 @@ fn bound(policy: TemplateId, scope: Scope, facts: &Facts) -> Result<Vec<&Binding
     match elsewhere.first() {
         Some(other) if here.is_empty() => {
             let level = other.place.scope();
-            let says = format!(
-                "is required, because the draft has the scope {scope}, and the policy is bound at the level {level}"
-            );
+            let says = t!(policies.targets_required, scope, level);
             Err(Error::field("places", says))
         }
         _ => Ok(here),
@@ -111,7 +109,7 @@ fn bound(policy: TemplateId, scope: Scope, facts: &Facts) -> Result<Vec<&Binding
 /// The places that are meant; a template stands only at those of its scope.
 fn places(given: &[PlaceBody], template: &Template, facts: &Facts) -> Result<BTreeSet<Place>, Error> {
     if given.len() > PLACES_MOST {
-        return Err(Error::field("places", format!("must be at most {PLACES_MOST}")));
+        return Err(Error::field("places", t!(errors.at_most, most = PLACES_MOST)));
     }
     let mut errors = FieldErrors::default();
     let mut found = BTreeSet::new();
@@ -120,7 +118,7 @@ fn places(given: &[PlaceBody], template: &Template, facts: &Facts) -> Result<BTr
             Ok(place) if place.scope() == template.scope => {
                 found.insert(place);
             }
-            Ok(_) => errors.add(format!("places[{at}]"), format!("must be of the policy's scope, {}", template.scope)),
+            Ok(_) => errors.add(format!("places[{at}]"), t!(policies.target_of_other_scope, scope = template.scope)),
             Err(Error::Invalid(wrong)) => {
                 for error in wrong.0 {
                     let part = if error.field == "policy" { String::new() } else { format!(".{}", error.field) };

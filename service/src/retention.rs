@@ -42,9 +42,9 @@ pub async fn change(system: &System, caller: &Caller, wanted: Retention) -> Resu
     if before != after {
         store::change(&tx, caller.organization, after).await?;
         let name = organizations::reference(&tx, caller.organization).await?.name;
-        let change = format!("decided to keep payloads {} instead of {}", after.says(), before.says());
+        let change = t!(directory.changed_retention, after = after.says(), before = before.says());
         let happening = Happening::OrganizationChanged { change };
-        events::tell(&tx, system, caller, format!("organization {name}"), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.organization, name), happening).await?;
     }
     tx.commit().await?;
     Ok(after)
@@ -144,7 +144,7 @@ pub async fn remove(system: &System, outdated: &Outdated) -> Result<(), Error> {
     let count = store::remove(&tx, &ids, *months, system.now()).await?;
     if count > 0 {
         let happening = Happening::PayloadsRemoved { count, months: *months };
-        let subject = format!("organization {}", organization.name);
+        let subject = t!(subjects.organization, name = organization.name);
         events::tell_of(&tx, system, organization.id, Actor::System, subject, happening).await?;
     }
     tx.commit().await

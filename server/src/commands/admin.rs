@@ -1,6 +1,5 @@
 //! `server admin …`: what only whoever runs the installation may do.
 
-use governance::policy::quorum::count_of;
 use service::accounts::providers::{self, login_link};
 use service::accounts::{factors, organizations, recovery, setup};
 use service::policies;
@@ -63,7 +62,7 @@ pub async fn login_link(config: &Config, email: &str) -> Result<(), Failure> {
 pub async fn unlink_providers(config: &Config, email: &str) -> Result<(), Failure> {
     database::with(config, async |system| {
         providers::unlink(system, email).await.map_err(explain)?;
-        println!("{email} can now log in with a new provider account.");
+        println!("{}", t!(commands.providers_unlinked, email));
         Ok(())
     })
     .await
@@ -78,7 +77,7 @@ pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<
         let Some(policy) = policy else {
             let locking = policies::locking(system, organization).await.map_err(explain)?;
             if locking.is_empty() {
-                println!("No policy locks anyone out.");
+                println!("{}", t!(commands.no_one_locked_out));
             }
             for policy in locking {
                 println!("{}: {}", policy.name, policy.reasons.join("; "));
@@ -86,8 +85,8 @@ pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<
             return Ok(());
         };
         match policies::release(system, organization, policy).await.map_err(explain)?.as_slice() {
-            [] => println!("{policy} isn't bound to anything."),
-            places => println!("{policy} is unbound from {}.", places.join(", ")),
+            [] => println!("{}", t!(commands.not_bound, policy)),
+            places => println!("{}", t!(commands.unbound, policy, targets = places.join(", "))),
         }
         Ok(())
     })
@@ -101,10 +100,8 @@ pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<
 pub async fn remove_factors(config: &Config, email: &str) -> Result<(), Failure> {
     database::with(config, async |system| {
         match factors::remove_all(system, email).await.map_err(explain)? {
-            0 => println!("{email} has no second factor."),
-            count => {
-                println!("{} removed. {email} can log in without one.", count_of(count, "second factor"))
-            }
+            0 => println!("{}", t!(commands.no_second_factor, email)),
+            count => println!("{}", t!(commands.factors_removed, email, count)),
         }
         Ok(())
     })

@@ -27,20 +27,24 @@ pub async fn bootstrap(system: &System, wanted: &Bootstrap) -> Result<Option<Str
                 password: password(wanted)?,
                 token: wanted.bootstrap_token.clone(),
             };
-            if accounts::bootstrap(system, asked).await.map_err(|error| format!("Bootstrap: {}", explain(error)))? {
+            if accounts::bootstrap(system, asked)
+                .await
+                .map_err(|error| t!(commands.bootstrap_failed, error = explain(error)))?
+            {
                 tracing::info!("the first organization was created from the configuration");
             }
             Ok(None)
         }
         (None, None) => Ok(Some(setup::link(system).await.map_err(explain)?)),
-        _ => Err("Set both COUNTERSIGN_BOOTSTRAP_ORGANIZATION and COUNTERSIGN_BOOTSTRAP_EMAIL, or neither.".into()),
+        _ => Err(t!(commands.bootstrap_incomplete).into()),
     }
 }
 
 fn password(wanted: &Bootstrap) -> Result<Option<SecretString>, Failure> {
     match &wanted.bootstrap_password_file {
         Some(path) => {
-            let text = fs::read_to_string(path).map_err(|error| format!("Can't read {}: {error}", path.display()))?;
+            let text =
+                fs::read_to_string(path).map_err(|error| t!(commands.cannot_read, path = path.display(), error))?;
             Ok(Some(text.trim_end_matches(['\r', '\n']).into()))
         }
         None => Ok(wanted.bootstrap_password.clone()),

@@ -13,10 +13,10 @@ use crate::config::Config;
 /// then.
 pub async fn run(config: &Config, to: &str) -> Result<(), Failure> {
     if let Some(from) = database::file(&config.database_url).filter(|from| !from.exists()) {
-        return Err(format!("There is no database at {}.", from.display()).into());
+        return Err(t!(commands.no_database, path = from.display()).into());
     }
     if to == config.database_url {
-        return Err("The new database is the same as the current one. Choose another one.".into());
+        return Err(t!(commands.same_database).into());
     }
     let _from = database::hold(&config.database_url, Hold::Alone)?;
     let _to = database::hold(to, Hold::Alone)?;
@@ -25,8 +25,8 @@ pub async fn run(config: &Config, to: &str) -> Result<(), Failure> {
         let target = database::connect(to).await?;
         let copied = copy::installation(&system.store, &target).await;
         target.close().await.map_err(explain)?;
-        let rows = copied.map_err(|error| format!("Nothing was copied: {}", explain(error)))?;
-        println!("Copied {rows} rows. Set DATABASE_URL to the new database before you start the server.");
+        let rows = copied.map_err(|error| t!(commands.nothing_copied, error = explain(error)))?;
+        println!("{}", t!(commands.copied, rows));
         Ok(())
     })
     .await
@@ -34,10 +34,10 @@ pub async fn run(config: &Config, to: &str) -> Result<(), Failure> {
 
 /// Makes the tables. A database of an earlier release isn't updated for that: it can hold data.
 async fn prepare(url: &str) -> Result<(), Failure> {
-    let failed = |error| format!("Can't prepare the new database: {error}");
+    let failed = |error| t!(commands.cannot_prepare, error);
     database::make_file(url)?;
     if migration::is_outdated(url).await.map_err(failed)? {
-        return Err("The new database contains data of an earlier release. Choose an empty one.".into());
+        return Err(t!(commands.earlier_release).into());
     }
     Ok(migration::up(url).await.map_err(failed)?)
 }

@@ -57,7 +57,7 @@ pub async fn open(config: &Config) -> Result<System, Failure> {
             Err(why) => {
                 tracing::error!(file = %file.display(), why, "can't use the file with the audit key");
                 // Auditors need not know where it is.
-                system.without_audit_key(&format!("its key file can't be used: {why}"))
+                system.without_audit_key(&t!(commands.key_file_unusable, why))
             }
         };
     }
@@ -81,7 +81,7 @@ pub async fn with(config: &Config, work: impl AsyncFnOnce(&System) -> Result<(),
 /// The key in a file, or why there is none.
 fn audit_key(file: &Path) -> Result<SigningKey, String> {
     let text = std::fs::read_to_string(file).map_err(|error| error.to_string())?;
-    audit::read_key(&text.into()).map_err(|_| "it must have 64 hexadecimal digits".to_owned())
+    audit::read_key(&text.into()).map_err(|_| t!(commands.key_digits).to_owned())
 }
 
 /// Connects to a database that is there.
@@ -89,7 +89,7 @@ fn audit_key(file: &Path) -> Result<SigningKey, String> {
 /// # Errors
 /// One sentence.
 pub async fn connect(url: &str) -> Result<Store, Failure> {
-    Store::connect(url).await.map_err(|error| format!("Can't open the database: {}", explain(error)).into())
+    Store::connect(url).await.map_err(|error| t!(commands.cannot_open_database, error = explain(error)).into())
 }
 
 /// How a SQLite database is held while a command uses it.
@@ -118,11 +118,11 @@ pub fn hold(url: &str, how: Hold) -> Result<Option<File>, Failure> {
     match held {
         Ok(()) => Ok(Some(lock)),
         Err(TryLockError::WouldBlock) => Err(match how {
-            Hold::Shared => format!("{} is being restored. Try again in a moment.", database.display()),
-            Hold::Alone => format!("A server is using {}. Stop it first.", database.display()),
+            Hold::Shared => t!(commands.being_restored, path = database.display()),
+            Hold::Alone => t!(commands.in_use, path = database.display()),
         }
         .into()),
-        Err(TryLockError::Error(error)) => Err(format!("Can't lock {}: {error}", path.display()).into()),
+        Err(TryLockError::Error(error)) => Err(t!(commands.cannot_lock, path = path.display(), error).into()),
     }
 }
 
@@ -133,7 +133,7 @@ pub fn hold(url: &str, how: Hold) -> Result<Option<File>, Failure> {
 /// The file cannot be opened or made.
 pub fn open_file(path: &Path) -> Result<File, Failure> {
     let file = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path);
-    file.map_err(|error| format!("Can't open {}: {error}", path.display()).into())
+    file.map_err(|error| t!(commands.cannot_open, path = path.display(), error).into())
 }
 
 /// Makes the file of a SQLite database where there is none: an empty file is an empty database.
@@ -149,7 +149,7 @@ pub fn make_file(url: &str) -> Result<(), Failure> {
 fn make_folder(url: &str) -> Result<(), Failure> {
     let Some(folder) = file(url).and_then(|path| path.parent().map(Path::to_owned)) else { return Ok(()) };
     let created = DirBuilder::new().recursive(true).mode(0o700).create(&folder);
-    created.map_err(|error| format!("Can't create {}: {error}", folder.display()).into())
+    created.map_err(|error| t!(commands.cannot_create, path = folder.display(), error).into())
 }
 
 /// The path with something added to its end.
@@ -180,7 +180,7 @@ pub fn remove_journal(database: &Path) -> Result<(), Failure> {
 fn remove_file(path: &Path) -> Result<(), Failure> {
     match std::fs::remove_file(path) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
-            Err(format!("Can't remove {}: {error}", path.display()).into())
+            Err(t!(commands.cannot_remove, path = path.display(), error).into())
         }
         _ => Ok(()),
     }

@@ -40,9 +40,7 @@ pub async fn run(mut config: Config, database: &Path) -> Result<(), Failure> {
 fn only_here(config: &Config) -> Result<(), Failure> {
     let metrics = config.metrics_listen.into_iter();
     match std::iter::once(config.listen).chain(metrics).find(|address| !address.ip().is_loopback()) {
-        Some(address) => {
-            Err(format!("The demo shows its passwords, so it listens on loopback only, not on {address}.").into())
-        }
+        Some(address) => Err(t!(commands.demo_loopback_only, address).into()),
         None => Ok(()),
     }
 }
@@ -52,9 +50,7 @@ fn own_database(config: &Config, database: &Path) -> Result<(), Failure> {
     if [DATABASE_URL, &database::address(database)].contains(&config.database_url.as_str()) {
         return Ok(());
     }
-    Err("The demo has its own SQLite database, so it takes no DATABASE_URL and no --database-url. Remove that setting. To \
-         choose the demo's file, use --database FILE."
-        .into())
+    Err(t!(commands.demo_own_database).into())
 }
 
 /// Erases nothing but an earlier demo. People who were in one stay in its database.
@@ -62,8 +58,7 @@ async fn only_a_demo(database: &Path) -> Result<(), Failure> {
     if std::fs::metadata(database).map_or(0, |file| file.len()) == 0 {
         return Ok(());
     }
-    let refusal =
-        || format!("{} holds no demo, so it wasn't replaced. Choose another file with --database.", database.display());
+    let refusal = || t!(commands.not_a_demo, path = database.display());
     let store = database::connect(&database::address(database)).await.map_err(|_| refusal())?;
     let tx = store.read().await.map_err(|_| refusal())?;
     let is_demo = is_demo(&tx, demo::DOMAIN).await;

@@ -34,9 +34,7 @@ pub async fn run(mut config: Config) -> Result<(), Failure> {
     let sign_on = SignOn::of(&config).map_err(|error| error.to_string())?;
     let system = sign_on.known_to(database::open(&config).await?);
     let setup = bootstrap(&system, &config.bootstrap).await?;
-    let note = setup.map(|address| {
-        format!("Open this link to set up Countersign. It works once and expires in 30 minutes:\n{address}")
-    });
+    let note = setup.map(|address| t!(commands.setup_link, link = address));
     serve(listener, AppState::new(config, system).with_sign_on(sign_on), note).await
 }
 
@@ -47,7 +45,7 @@ pub async fn run(mut config: Config) -> Result<(), Failure> {
 pub async fn listen(config: &mut Config) -> Result<TcpListener, Failure> {
     let listener = TcpListener::bind(config.listen)
         .await
-        .map_err(|error| format!("Can't listen on {}: {error}", config.listen))?;
+        .map_err(|error| t!(commands.cannot_listen, address = config.listen, error))?;
     config.listen = listener.local_addr()?;
     Ok(listener)
 }
@@ -81,7 +79,7 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
         println!("{note}\n");
     }
     // Scripts wait for this line to learn the port.
-    println!("Countersign is listening on {address}");
+    println!("{}", t!(commands.listening, address));
 
     tokio::select! {
         ended = server.into_future() => ended?,
@@ -103,7 +101,7 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
 async fn measure(state: &AppState) -> Result<(), Failure> {
     let Some(address) = state.config.metrics_listen else { return Ok(()) };
     let listener =
-        TcpListener::bind(address).await.map_err(|error| format!("Can't listen on {address} for metrics: {error}"))?;
+        TcpListener::bind(address).await.map_err(|error| t!(commands.cannot_listen_for_metrics, address, error))?;
     tracing::info!(address = %listener.local_addr()?, "metrics");
     let server = axum::serve(listener, metrics::router(state.metrics.clone()))
         .with_graceful_shutdown(state.closing.clone().cancelled_owned());

@@ -28,15 +28,11 @@ pub async fn run(config: &Config) -> Result<(), Failure> {
 }
 
 fn not_migrated(why: impl Display) -> Failure {
-    format!("Can't update the database: {why}").into()
+    t!(commands.cannot_update, why).into()
 }
 
 fn not_copied(why: impl Display) -> Failure {
-    format!(
-        "The database must be updated for this release, but it can't be backed up first: {why}\n\
-         Fix that, or set COUNTERSIGN_SKIP_MIGRATION_BACKUP=true to update without a backup."
-    )
-    .into()
+    t!(commands.cannot_back_up_first, why).into()
 }
 
 /// Copies an outdated database to a file beside it. Processes that start together take turns, and the answer is this
@@ -58,7 +54,7 @@ async fn take_turn(database: &Path) -> Result<File, Failure> {
     let path = beside(database, ".upgrade.lock");
     let lock = database::open_file(&path)?;
     let locked = tokio::task::spawn_blocking(move || lock.lock().map(|()| lock)).await?;
-    locked.map_err(|error| format!("Can't lock {}: {error}", path.display()).into())
+    locked.map_err(|error| t!(commands.cannot_lock, path = path.display(), error).into())
 }
 
 /// Names the copy after this release. An earlier copy stays, and is enough if it's the same: a server whose update fails

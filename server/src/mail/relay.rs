@@ -43,7 +43,7 @@ impl Relay {
         let url = Url::parse(url).map_err(|error| error.to_string())?;
         let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();
         if host.is_empty() {
-            return Err("it has no host".to_owned());
+            return Err(t!(settings.mail_url_without_host).to_owned());
         }
         let parameters = || TlsParameters::new(host.clone()).map_err(|error| in_words(&error));
         let wanted = url.query_pairs().find(|(name, _)| name == "tls").map(|(_, value)| value.into_owned());
@@ -52,12 +52,12 @@ impl Relay {
             ("smtp", None) => (Tls::None, SMTP_PORT),
             ("smtp", Some("required")) => (Tls::Required(parameters()?), SUBMISSION_PORT),
             ("smtp", Some("opportunistic")) => (Tls::Opportunistic(parameters()?), SUBMISSION_PORT),
-            ("smtp", Some(_)) => return Err("tls must be required or opportunistic".to_owned()),
-            _ => return Err("it must begin with smtps://, smtp:// or file://".to_owned()),
+            ("smtp", Some(_)) => return Err(t!(settings.mail_url_tls).to_owned()),
+            _ => return Err(t!(settings.mail_url_scheme).to_owned()),
         };
         let user = decoded(url.username());
         if password.is_some() && user.is_empty() {
-            return Err("a password needs a user: smtps://USER@HOST".to_owned());
+            return Err(t!(settings.mail_url_without_user).to_owned());
         }
         let password = password.map(|password| password.expose_secret().to_owned());
         let password = password.or_else(|| url.password().map(decoded));
@@ -128,10 +128,10 @@ fn decoded(text: &str) -> String {
 /// cause in its own words.
 fn in_words(error: &Error) -> String {
     if let Some(bad) = tls::cause(error) {
-        return format!("TLS failed: {}", tls::in_words(bad));
+        return t!(email.tls_failed, why = tls::in_words(bad));
     }
     if let (Some(code), Some(text)) = (error.status(), error.source()) {
-        return format!("the mail server refused with {code}: {text}");
+        return t!(email.refused, code, text);
     }
     let mut cause: &(dyn std::error::Error + 'static) = error;
     while let Some(inner) = cause.source() {

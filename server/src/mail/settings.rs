@@ -22,21 +22,19 @@ pub struct Mailing {
 #[derive(Debug, thiserror::Error)]
 pub enum BadMail {
     /// Without a sender nothing can be sent.
-    #[error("COUNTERSIGN_SMTP_URL needs COUNTERSIGN_MAIL_FROM, the sender of emails")]
+    #[error("{}", t!(settings.needs_sender))]
     NoSender,
     /// A sender alone sends nothing.
-    #[error("COUNTERSIGN_MAIL_FROM needs COUNTERSIGN_SMTP_URL, the mail server")]
+    #[error("{}", t!(settings.needs_mail_server))]
     NoServer,
     /// The sender is none.
-    #[error("COUNTERSIGN_MAIL_FROM must be an address such as `Countersign <countersign@example.com>`: {0}")]
+    #[error("{}", t!(settings.sender_invalid, error = .0))]
     Sender(String),
     /// The address of the mail server is none. It is not repeated: it may hold a password.
-    #[error(
-        "COUNTERSIGN_SMTP_URL must be smtps://USER:PASSWORD@HOST, smtp://HOST:PORT?tls=required or file:///FOLDER: {0}"
-    )]
+    #[error("{}", t!(settings.mail_url_invalid, why = .0))]
     Server(String),
     /// The password cannot be read.
-    #[error("can't read the mail password from {file}: {why}")]
+    #[error("{}", t!(settings.mail_password_unreadable, file = .file.display(), why = .why))]
     Password {
         /// The file that should hold it.
         file: PathBuf,

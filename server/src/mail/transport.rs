@@ -31,11 +31,7 @@ impl Transport {
             return Relay::of(url, password, greeting).map(|relay| Self::Smtp(Box::new(relay)));
         };
         let folder = PathBuf::from(folder);
-        if folder.is_absolute() {
-            Ok(Self::Folder(folder))
-        } else {
-            Err("the folder must be an absolute path".to_owned())
-        }
+        if folder.is_absolute() { Ok(Self::Folder(folder)) } else { Err(t!(settings.mail_folder_relative).to_owned()) }
     }
 
     /// Sends a mail once. `id` names the file where it is one.
@@ -43,11 +39,11 @@ impl Transport {
         match self {
             Self::Folder(folder) => match write(folder.clone(), id, message.formatted()).await {
                 Ok(()) => Outcome::Sent,
-                Err(error) => Outcome::Failed(format!("the file couldn't be written: {error}")),
+                Err(error) => Outcome::Failed(t!(email.not_written, error)),
             },
             Self::Smtp(relay) => {
                 let mail = message.formatted();
-                let late = |_| Outcome::Failed(format!("the mail server took more than {} seconds", LONGEST.as_secs()));
+                let late = |_| Outcome::Failed(t!(email.too_slow, seconds = LONGEST.as_secs()));
                 tokio::time::timeout(LONGEST, relay.send(message.envelope(), &mail)).await.unwrap_or_else(late)
             }
         }

@@ -53,7 +53,7 @@ async fn send_all(system: &System, mailing: &Mailing, parcels: Vec<Parcel>, clos
 async fn deliver(system: System, mailing: Mailing, parcel: Parcel) {
     let outcome = match message(&parcel, &mailing.from, system.now()) {
         Ok(message) => mailing.transport.send(parcel.id, message).await,
-        Err(says) => Outcome::Refused(format!("the email couldn't be created: {says}")),
+        Err(says) => Outcome::Refused(t!(email.not_created, why = says)),
     };
     if let Some(says) = outcome.error() {
         tracing::warn!(worker = "mail", mail = %parcel.id, says, "an email wasn't sent");

@@ -83,7 +83,9 @@ impl Paging {
 /// A limit that is out of bounds.
 pub fn seek(after: Option<String>, limit: Option<u64>) -> Result<Seek, Problem> {
     match limit {
-        Some(limit) if !(1..=MOST).contains(&limit) => Err(Problem::field("limit", format!("must be 1 to {MOST}"))),
+        Some(limit) if !(1..=MOST).contains(&limit) => {
+            Err(Problem::field("limit", t!(problems.limit_range, most = MOST)))
+        }
         _ => Ok(Seek { after, limit }),
     }
 }
@@ -93,6 +95,6 @@ pub fn seek(after: Option<String>, limit: Option<u64>) -> Result<Seek, Problem> 
 /// # Errors
 /// Another word.
 pub fn word<T: FromStr>(field: &str, text: Option<&str>, known: &[&str]) -> Result<Option<T>, FieldErrors> {
-    let unknown = |_| FieldErrors::one(field, format!("must be one of {}", known.join(", ")));
+    let unknown = |_| FieldErrors::one(field, t!(problems.one_of, values = known.join(", ")));
     text.map(|text| text.parse().map_err(unknown)).transpose()
 }

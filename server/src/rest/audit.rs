@@ -145,7 +145,7 @@ async fn download(
 ) -> Result<Response, Problem> {
     let format = word("format", query.format.as_deref(), &Format::ALL.map(Format::word))?.unwrap_or(Format::Csv);
     if query.bom && format != Format::Csv {
-        return Err(Problem::field("bom", "is for csv only"));
+        return Err(Problem::field("bom", t!(problems.only_for_csv)));
     }
     let export = export::begin(&system, &caller, &query.filter()?, format).await?;
     let headers = [
@@ -169,5 +169,5 @@ fn body(start: Option<Bytes>, export: Export) -> Body {
 
 fn kinds(text: &str) -> Result<Vec<EventKind>, FieldErrors> {
     let given = text.split(',').map(str::trim).filter(|kind| !kind.is_empty());
-    given.map(|kind| kind.parse().map_err(|()| FieldErrors::one("kind", format!("kind `{kind}` not found")))).collect()
+    given.map(|kind| kind.parse().map_err(|()| FieldErrors::one("kind", t!(problems.kind_not_found, kind)))).collect()
 }

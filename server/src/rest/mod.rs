@@ -101,9 +101,9 @@ pub fn router() -> Router<AppState> {
 }
 
 async fn no_such_route() -> Problem {
-    Problem::new(&kinds::NO_SUCH_ROUTE, "there is no operation at this address")
+    Problem::new(&kinds::NO_SUCH_ROUTE, t!(problems.no_operation))
 }
 
 async fn method_not_allowed(method: Method) -> Problem {
-    Problem::new(&kinds::METHOD_NOT_ALLOWED, format!("this address doesn't support {method}"))
+    Problem::new(&kinds::METHOD_NOT_ALLOWED, t!(problems.method_unsupported, method))
 }

@@ -105,7 +105,7 @@ async fn sign_in(
         let held = login::memberships(&system, signed_in.login).await?.into_iter().map(|held| held.organization);
         let chosen =
             held.into_iter().find(|held| governance::names::same(&held.slug, &wanted) || held.id.to_string() == wanted);
-        let none = || Error::field("organization", "you aren't a member of this organization");
+        let none = || Error::field("organization", t!(problems.not_a_member));
         signed_in = SignedIn { organization: chosen.ok_or_else(none)?.id, ..signed_in };
     }
     visit.sign_in(signed_in).await?;
@@ -133,7 +133,7 @@ async fn confirm(
     Authenticated(caller): Authenticated,
     Json(body): Json<ConfirmationBody>,
 ) -> Result<Json<ConfirmationView>, Problem> {
-    caller.in_person("confirm approvals")?;
+    caller.in_person(t!(problems.confirm_approvals))?;
     let confirmation = visit.confirm(Given { code: &body.code, passkey: "" }).await?;
     Ok(Json(ConfirmationView { until: confirmation.at + Confirmation::LASTS }))
 }

@@ -14,8 +14,8 @@ use crate::state::AppState;
 pub fn routes() -> Router<AppState> {
     Router::new()
         .route("/ServiceProviderConfig", get(features))
-        .merge(listed("/ResourceTypes", "resource type", resource_type))
-        .merge(listed("/Schemas", "schema", schema))
+        .merge(listed("/ResourceTypes", t!(scim.resource_type), resource_type))
+        .merge(listed("/Schemas", t!(scim.schema), schema))
 }
 
 /// The routes for all of one kind of description, and for each by its id.

@@ -51,13 +51,11 @@ impl<S: Send + Sync> FromRequest<S> for Body {
 
     async fn from_request(request: Request, _: &S) -> Result<Self, Failure> {
         let bytes = whole(request.into_body(), LARGEST_BODY).await.map_err(|unread| match unread {
-            Unread::TooLarge => Failure::new(StatusCode::PAYLOAD_TOO_LARGE, "the body must be at most 8 MiB"),
-            Unread::Broken => Failure::bad("invalidSyntax", "the body is incomplete"),
+            Unread::TooLarge => Failure::new(StatusCode::PAYLOAD_TOO_LARGE, t!(scim.body_too_large)),
+            Unread::Broken => Failure::bad("invalidSyntax", t!(scim.body_incomplete)),
         })?;
         let object = serde_json::from_slice(bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes));
-        object
-            .map(Self)
-            .map_err(|error| Failure::bad("invalidSyntax", format!("the body must be a JSON object in UTF-8: {error}")))
+        object.map(Self).map_err(|error| Failure::bad("invalidSyntax", t!(scim.body_not_json, error)))
     }
 }
 
@@ -112,10 +110,7 @@ impl From<Error> for Failure {
             }
             Error::Conflict(detail) => Self { status: StatusCode::CONFLICT, scim_type: Some("uniqueness"), detail },
             Error::Busy => Self::new(StatusCode::SERVICE_UNAVAILABLE, error.to_string()),
-            Error::Unauthenticated => Self::new(
-                StatusCode::UNAUTHORIZED,
-                "send a valid SCIM token as a bearer token. An owner creates it in Settings → Single sign-on",
-            ),
+            Error::Unauthenticated => Self::new(StatusCode::UNAUTHORIZED, t!(scim.unauthenticated)),
             other => {
                 let problem = Problem::from(other).details;
                 Self::new(

@@ -140,7 +140,7 @@ impl<'a> Parser<'a> {
     fn term(&mut self, scope: Scope<'_>) -> Result<Filter, String> {
         self.terms += 1;
         if self.terms > MOST_TERMS {
-            return Err(format!("must have at most {MOST_TERMS} terms"));
+            return Err(t!(scim.too_many_terms, most = MOST_TERMS));
         }
         if self.keyword("not") {
             return Ok(Filter::Not(Box::new(self.term(scope)?)));
@@ -161,7 +161,7 @@ impl<'a> Parser<'a> {
         path.part = path.part.or_else(|| path.attribute.part("value"));
         let not = |filter| Filter::Not(Box::new(filter));
         let read = path.part.unwrap_or(path.attribute).read(&value);
-        Ok(match (operator, read.map_err(|_| format!("can't compare {} with {value}", path.attribute.name))?) {
+        Ok(match (operator, read.map_err(|_| t!(scim.cannot_compare, attribute = path.attribute.name, value))?) {
             (Operator::Is(Ordering::Equal), None) if value.is_null() => not(Filter::Present(path)),
             (Operator::IsNot(Ordering::Equal), None) => Filter::Present(path),
             (Operator::IsNot(Ordering::Equal), Some(value)) => {
@@ -184,18 +184,17 @@ impl<'a> Parser<'a> {
             ("ew", Operator::EndsWith),
         ];
         let found = all.into_iter().find(|(word, _)| self.keyword(word));
-        found.map(|(_, operator)| operator).ok_or_else(|| self.needs("an operator such as eq"))
+        found.map(|(_, operator)| operator).ok_or_else(|| self.needs(t!(scim.an_operator)))
     }
 
     fn value(&mut self) -> Result<Value, String> {
         if self.rest.trim_start().starts_with('"') {
             let mut texts = serde_json::Deserializer::from_str(self.rest).into_iter::<String>();
-            let text =
-                texts.next().and_then(Result::ok).ok_or_else(|| self.needs("a complete text in double quotes"))?;
+            let text = texts.next().and_then(Result::ok).ok_or_else(|| self.needs(t!(scim.a_complete_text)))?;
             self.rest = &self.rest[texts.byte_offset()..];
             return Ok(text.into());
         }
-        let needs = self.needs("a value in double quotes");
+        let needs = self.needs(t!(scim.a_value));
         match self.word() {
             "null" => Ok(Value::Null),
             word if word.is_empty() || word.starts_with('\'') => Err(needs),
@@ -205,7 +204,7 @@ impl<'a> Parser<'a> {
 
     fn path(&mut self, scope: Scope<'_>) -> Result<Option<Path>, String> {
         let word = match (self.word(), scope) {
-            ("", _) => return Err(self.needs("an attribute")),
+            ("", _) => return Err(self.needs(t!(scim.an_attribute))),
             (word, Scope::Resource(schema)) => schema.relative(word),
             (word, Scope::Item(_)) => word,
         };
@@ -255,13 +254,13 @@ impl<'a> Parser<'a> {
     }
 
     fn end<T>(&self, read: T) -> Result<T, String> {
-        if self.rest.trim().is_empty() { Ok(read) } else { Err(self.needs("to end")) }
+        if self.rest.trim().is_empty() { Ok(read) } else { Err(self.needs(t!(scim.to_end))) }
     }
 
     fn needs(&self, what: &str) -> String {
         match self.rest.trim() {
-            "" => format!("needs {what} at its end"),
-            rest => format!("needs {what} at: {rest:.40}"),
+            "" => t!(scim.needs_at_end, what),
+            rest => t!(scim.needs_at, what, rest),
         }
     }
 }

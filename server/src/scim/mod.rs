@@ -23,8 +23,7 @@ use exchange::Failure;
 
 /// What is to be mounted at [`PATH`].
 pub fn router() -> Router<AppState> {
-    let unsupported =
-        async || Failure::new(StatusCode::NOT_IMPLEMENTED, "/Bulk and /Me aren't supported. Use /Users and /Groups");
+    let unsupported = async || Failure::new(StatusCode::NOT_IMPLEMENTED, t!(scim.unsupported_url));
     Router::new()
         .merge(routes::of::<User>())
         .merge(routes::of::<Group>())
@@ -32,8 +31,8 @@ pub fn router() -> Router<AppState> {
         .merge(discovery::routes())
         .route("/Bulk", post(unsupported))
         .route("/Me", any(unsupported))
-        .fallback(async || Failure::new(StatusCode::NOT_FOUND, "nothing is at this URL. Use /Users or /Groups"))
+        .fallback(async || Failure::new(StatusCode::NOT_FOUND, t!(scim.unknown_url)))
         .method_not_allowed_fallback(async |method: Method| {
-            Failure::new(StatusCode::METHOD_NOT_ALLOWED, format!("this URL doesn't support {method}"))
+            Failure::new(StatusCode::METHOD_NOT_ALLOWED, t!(scim.method_unsupported, method))
         })
 }

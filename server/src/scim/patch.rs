@@ -32,17 +32,17 @@ impl Patch {
     pub fn read(body: &Object, schema: &Schema) -> Result<Self, Failure> {
         let syntax = |detail: &str| Failure::bad("invalidSyntax", detail);
         let mut patch = Self::default();
-        for operation in items(named(body, "Operations").ok_or_else(|| syntax("Operations is required"))?) {
-            let operation = operation.as_object().ok_or_else(|| syntax("Operations must be a list of objects"))?;
+        for operation in items(named(body, "Operations").ok_or_else(|| syntax(t!(scim.operations_required)))?) {
+            let operation = operation.as_object().ok_or_else(|| syntax(t!(scim.operations_not_a_list)))?;
             let text = |name| named(operation, name).and_then(Value::as_str).unwrap_or_default().trim();
             let verb = match text("op").to_ascii_lowercase().as_str() {
                 "add" => Verb::Add,
                 "replace" => Verb::Replace,
                 "remove" => Verb::Remove,
-                _ => return Err(syntax("op must be add, replace or remove")),
+                _ => return Err(syntax(t!(scim.unknown_op))),
             };
             if verb != Verb::Remove && !operation.keys().any(|key| key.eq_ignore_ascii_case("value")) {
-                return Err(Error::field("value", "is required to add or replace something").into());
+                return Err(Error::field("value", t!(scim.value_required)).into());
             }
             patch.push_named(verb, text("path"), named(operation, "value").unwrap_or(&Value::Null), schema)?;
         }
@@ -51,13 +51,14 @@ impl Patch {
 
     fn push_named(&mut self, verb: Verb, path: &str, value: &Value, schema: &Schema) -> Result<(), Failure> {
         if !path.is_empty() && !path.eq_ignore_ascii_case(schema.id) {
-            let path = Path::parse(path, schema).map_err(|says| Failure::bad("invalidPath", format!("path {says}")))?;
+            let path = Path::parse(path, schema)
+                .map_err(|says| Failure::bad("invalidPath", t!(scim.invalid_path, problem = says)))?;
             return path.map_or(Ok(()), |path| self.push(verb, path, value));
         }
         if verb == Verb::Remove {
-            return Err(Error::field("path", "is required to remove something").into());
+            return Err(Error::field("path", t!(scim.path_required)).into());
         }
-        let values = value.as_object().ok_or_else(|| Error::field("value", "must be an object if there is no path"))?;
+        let values = value.as_object().ok_or_else(|| Error::field("value", t!(scim.value_not_an_object)))?;
         values.iter().try_for_each(|(path, value)| self.push_named(verb, path, value, schema))
     }
 
@@ -65,7 +66,7 @@ impl Patch {
         let Path { attribute, filter, part } = &path;
         let is_whole = filter.is_none() && part.is_none();
         if verb == Verb::Remove && is_whole && attribute.required && given.is_null() {
-            return Err(Failure::bad("mutability", format!("{} is required, so it can't be removed", attribute.name)));
+            return Err(Failure::bad("mutability", t!(scim.cannot_remove, attribute = attribute.name)));
         }
         // The parts that an object doesn't name stay.
         if let (Kind::Object(parts), None, Value::Object(values)) = (attribute.kind, part, given) {
@@ -141,7 +142,7 @@ impl Operation {
             let described = path.filter.iter().flat_map(|filter| filter.equalities());
             let item: Value = described.map(|(name, value)| (name, value.clone())).collect();
             if !path.selects(&item) {
-                return Err(Error::field("path", format!("matches none of the {}", path.attribute.name)));
+                return Err(Error::field("path", t!(scim.path_matches_none, attribute = path.attribute.name)));
             }
             list.push(item);
         }

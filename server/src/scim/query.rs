@@ -42,7 +42,7 @@ impl Query {
         let number = |name: &str, default: usize| match texts(name).pop().map(|text| text.parse::<i64>()) {
             None => Ok(default),
             Some(Ok(number)) => Ok(usize::try_from(number).unwrap_or(0)),
-            Some(Err(_)) => Err(Error::field(name, "must be a whole number")),
+            Some(Err(_)) => Err(Error::field(name, t!(scim.not_a_whole_number))),
         };
         let paths = |name: &str| {
             texts(name).iter().flat_map(|text| text.split(',')).map(|path| path.trim().to_owned()).collect()

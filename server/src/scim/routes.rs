@@ -56,7 +56,7 @@ impl Page {
     /// Counts the resources of one type that match, and keeps those that are on this page.
     async fn add<T: Attributes>(&mut self, call: &Call, query: &Query) -> Result<(), Failure> {
         let filter = query.filter.as_deref().map(|text| Filter::parse(text, T::SCHEMA)).transpose();
-        let filter = filter.map_err(|says| Failure::bad("invalidFilter", format!("filter {says}")))?;
+        let filter = filter.map_err(|says| Failure::bad("invalidFilter", t!(scim.invalid_filter, problem = says)))?;
         let lookup = filter.as_ref().and_then(|filter| indexed(filter, T::SCHEMA)).unwrap_or(Lookup::All);
         let with_members = filter.is_some() || query.wants(T::SCHEMA, "members", None);
         for resource in T::find(call, lookup, with_members).await? {

@@ -143,7 +143,7 @@ impl Attribute {
 
     /// A value as this attribute has it; `None` for an empty one.
     pub fn read(&self, value: &Value) -> Result<Option<Value>, Error> {
-        let must_be = |what: &str| Error::field(self.name, format!("must be {what}"));
+        let must_be = |what: &str| Error::field(self.name, t!(scim.must_be, kind = what));
         let object = |given: &Object| {
             Ok::<_, Error>(
                 Some(read_all(self.parts().iter(), given)?).filter(|read| !read.is_empty()).map(Value::Object),
@@ -154,19 +154,19 @@ impl Attribute {
             (Kind::Boolean, Value::Bool(_)) => Ok(Some(value.clone())),
             (Kind::Boolean, _) => {
                 let said = value.as_str().and_then(|text| text.trim().to_ascii_lowercase().parse::<bool>().ok());
-                said.map(|said| Some(said.into())).ok_or_else(|| must_be("true or false"))
+                said.map(|said| Some(said.into())).ok_or_else(|| must_be(t!(scim.true_or_false)))
             }
-            (Kind::Object(_), _) => object(value.as_object().ok_or_else(|| must_be("an object"))?),
+            (Kind::Object(_), _) => object(value.as_object().ok_or_else(|| must_be(t!(scim.an_object)))?),
             (Kind::List(_), _) => {
                 let mut read = Vec::new();
                 for item in items(value) {
-                    read.extend(object(item.as_object().ok_or_else(|| must_be("a list of objects"))?)?);
+                    read.extend(object(item.as_object().ok_or_else(|| must_be(t!(scim.a_list_of_objects)))?)?);
                 }
                 Ok((!read.is_empty()).then_some(Value::Array(read)))
             }
             (_, Value::String(text)) => Ok((!text.trim().is_empty()).then(|| value.clone())),
             (_, Value::Number(number)) => Ok(Some(number.to_string().into())),
-            _ => Err(must_be("a string")),
+            _ => Err(must_be(t!(scim.a_string))),
         }
     }
 }

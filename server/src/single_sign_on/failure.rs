@@ -37,39 +37,34 @@ impl Failure {
     pub fn says(&self, provider: &str) -> String {
         use ClaimsVerificationError as Bad;
         match self {
-            Self::Away(_) => format!("{provider} doesn't answer. Try again in a few minutes."),
-            Self::Settings(_) => format!("{provider} isn't set up correctly. Ask an admin to check the server's log."),
-            Self::Another(_) => format!("The answer came from another provider than {provider}. Try again."),
+            Self::Away(_) => t!(single_sign_on.no_answer, provider),
+            Self::Settings(_) => t!(single_sign_on.misconfigured, provider),
+            Self::Another(_) => t!(single_sign_on.other_provider, provider),
             Self::Nameless => {
-                format!("The answer doesn't say that it came from {provider}. Try again, or ask an admin.")
+                t!(single_sign_on.provider_unnamed, provider)
             }
             Self::Code(_) => {
-                format!("{provider} refused this login. It was already used, or took too long. Try again.")
+                t!(single_sign_on.code_refused, provider)
             }
             Self::Token(Bad::Expired(_)) => {
-                format!(
-                    "The answer from {provider} has expired. Try again, or ask an admin to check the server's clock."
-                )
+                t!(single_sign_on.expired, provider)
             }
             Self::Token(Bad::InvalidIssuer(_)) => {
-                format!("The answer came from another provider than {provider}. Ask an admin to check the issuer.")
+                t!(single_sign_on.other_issuer, provider)
             }
             Self::Token(Bad::InvalidAudience(_)) => {
-                format!("The answer from {provider} was for another application. Ask an admin to check the client ID.")
+                t!(single_sign_on.other_application, provider)
             }
             Self::Token(Bad::InvalidNonce(_)) => {
-                format!("The answer from {provider} belongs to another login. Try again.")
+                t!(single_sign_on.other_login, provider)
             }
             Self::Token(Bad::SignatureVerification(_)) => {
-                format!("The answer doesn't have a valid signature of {provider}. Try again, or ask an admin.")
+                t!(single_sign_on.bad_signature, provider)
             }
             Self::Token(_) => {
-                format!("The answer from {provider} can't be used. Ask an admin to check the server's log.")
+                t!(single_sign_on.unusable, provider)
             }
-            Self::TooManyGroups => format!(
-                "{provider} left out your groups, because you are in too many. Ask an admin to send only the groups that \
-                 are assigned to Countersign."
-            ),
+            Self::TooManyGroups => t!(single_sign_on.too_many_groups, provider),
         }
     }
 }

@@ -36,16 +36,16 @@ pub struct ProviderSettings {
 #[derive(Debug, thiserror::Error)]
 pub enum BadSignOn {
     /// Half a provider.
-    #[error("COUNTERSIGN_OIDC_ISSUER needs {0}")]
+    #[error("{}", t!(settings.issuer_needs, setting = .0))]
     Incomplete(&'static str),
     /// Settings of a provider that isn't there.
-    #[error("{0} needs COUNTERSIGN_OIDC_ISSUER, the address of the provider")]
+    #[error("{}", t!(settings.needs_issuer, setting = .0))]
     NoIssuer(&'static str),
     /// The address is none.
-    #[error("COUNTERSIGN_OIDC_ISSUER must be a URL such as https://acme.okta.com: {0}")]
+    #[error("{}", t!(settings.issuer_not_a_url, error = .0))]
     Issuer(String),
     /// A file cannot be read or understood.
-    #[error("can't use {file}: {why}")]
+    #[error("{}", t!(settings.provider_file_unusable, file = .file.display(), why = .why))]
     File {
         /// The file.
         file: PathBuf,
@@ -53,13 +53,13 @@ pub enum BadSignOn {
         why: String,
     },
     /// The login page would offer the same twice.
-    #[error("two providers for single sign-on have the same name or issuer: {0}")]
+    #[error("{}", t!(settings.provider_twice, name = .0))]
     Twice(String),
     /// A name of which nothing is left in an address.
-    #[error("a provider for single sign-on needs a name with letters or digits")]
+    #[error("{}", t!(settings.provider_without_name))]
     NoName,
     /// Nobody could log in.
-    #[error("COUNTERSIGN_DISABLE_PASSWORDS needs a provider for single sign-on, or no one can log in")]
+    #[error("{}", t!(settings.passwords_needed))]
     NoWayIn,
 }
 

@@ -103,7 +103,7 @@ async fn refusal(response: Response) -> (Response, Option<Refused>) {
 
 /// The answer to a form that is larger than any that can be accepted.
 async fn too_large(session: &Session, plain: bool, form: String, back: &str) -> Response {
-    let says = format!("This is too large. A payload can have at most {} MiB.", PAYLOAD_MOST / 1024 / 1024);
+    let says = t!(pages.too_large, most = PAYLOAD_MOST / 1024 / 1024);
     let refused = Refused::new(413, says);
     if !plain {
         return refuse(&refused);
@@ -115,7 +115,7 @@ async fn too_large(session: &Session, plain: bool, form: String, back: &str) -> 
 
 /// What a script is told when its reader is logged out.
 fn logged_out() -> Refused {
-    Refused::new(401, "You're logged out.")
+    Refused::new(401, t!(pages.logged_out))
 }
 
 /// A refusal as scripts read it.

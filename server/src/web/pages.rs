@@ -91,8 +91,7 @@ pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
         .or_else(|| panic.downcast_ref::<&str>().copied())
         .unwrap_or_default();
     tracing::error!(said, "a handler panicked");
-    (StatusCode::INTERNAL_SERVER_ERROR, "Something went wrong on our side. It has been logged. Please try again.\n")
-        .into_response()
+    (StatusCode::INTERNAL_SERVER_ERROR, t!(pages.went_wrong)).into_response()
 }
 
 /// Takes the scripts out of a page on which nothing would react, or that has no wasm: it is complete without them.

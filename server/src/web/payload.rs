@@ -51,17 +51,17 @@ pub async fn download(
 
 async fn file(visit: &Visit, id: &str, before: bool) -> Result<(String, Vec<u8>), Refused> {
     let caller = visit.caller().await?;
-    let id: RequestId = id.parse().map_err(|_| Error::NotFound("request"))?;
+    let id: RequestId = id.parse().map_err(|_| Error::NotFound(t!(problems.request)))?;
     let large = requests::has_large_payload(visit.system(), &caller, id).await?;
     let turn = Turn::wait(large).await?;
     let (number, payload) = requests::payload(visit.system(), &caller, id).await?;
-    let payload = payload.ok_or(Error::NotFound("payload"))?;
+    let payload = payload.ok_or(Error::NotFound(t!(problems.payload)))?;
     // Canonical form of a large JSON takes a while.
     let bytes = move || {
         let bytes = if before { payload.before_bytes() } else { Some(payload.bytes()) };
         bytes.map(|bytes| (ending(&payload), bytes.into_owned()))
     };
-    let (ending, bytes) = turn.work(bytes).await?.ok_or(Error::NotFound("payload"))?;
+    let (ending, bytes) = turn.work(bytes).await?.ok_or(Error::NotFound(t!(problems.payload)))?;
     let which = if before { "-before" } else { "" };
     Ok((format!("request-{number}{which}.{ending}"), bytes))
 }

@@ -104,7 +104,7 @@ pub async fn finish(
     Query(back): Query<Back>,
 ) -> Redirect {
     let Some(attempt) = take(&session, &back.state, state.system.now()).await else {
-        let says = "This login was already used, or took too long. Try again.";
+        let says = t!(single_sign_on.login_used);
         return refuse(&session, Aim::default(), Refused::new(422, says)).await;
     };
     match entered(&state, &visit, &session, &attempt, back).await {
@@ -125,7 +125,7 @@ async fn entered(
     let Some(code) = back.code else {
         let error = back.error.unwrap_or_default();
         tracing::warn!(provider = name, error, "a provider didn't log someone in");
-        return Err(Refused::new(422, format!("{name} didn't log you in. Try again, or ask an admin.")));
+        return Err(Refused::new(422, t!(single_sign_on.not_logged_in, provider = name)));
     };
     let answer = Answer { code, address: address(&state.config), issuer: back.iss };
     let identified = provider.identify(answer, &attempt.question, state.system.now()).await;
@@ -187,7 +187,7 @@ async fn take(session: &Session, state: &str, now: Timestamp) -> Option<Attempt>
 }
 
 fn gone() -> Refused {
-    Refused::new(404, "This provider is no longer set up. Log in another way.")
+    Refused::new(404, t!(single_sign_on.provider_gone))
 }
 
 fn internal(error: tower_sessions::session::Error) -> Refused {

@@ -46,7 +46,7 @@ pub async fn keep(
     let Some((login, organization)) = reader(visit, cookies).await.filter(|_| !values.is_empty()) else { return };
     // The address of a webhook for chat is its secret.
     values.retain(|(name, _)| !(form.starts_with("/forms/webhooks/") && name == "url"));
-    let refused = Refused::new(422, "You were logged out before this was submitted. Check it and submit it again.");
+    let refused = Refused::new(422, t!(pages.logged_out_before_submit));
     let refusal = Refusal { form: form.to_owned(), values, refused };
     let page = path(page).to_owned();
     let mut kept = list(session).await;

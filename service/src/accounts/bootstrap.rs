@@ -48,7 +48,7 @@ async fn create(system: &System, wanted: Bootstrap) -> Result<bool, Error> {
         password::check(&mut errors, "password", &password, &email);
     }
     if wanted.token.as_ref().is_some_and(|token| !tokens::acceptable(token.expose_secret())) {
-        errors.add("token", "must have 20 to 200 visible ASCII characters");
+        errors.add("token", t!(accounts.bootstrap_token_length));
     }
     errors.or(())?;
     let password_hash = password::first(system, &password).await?;
@@ -62,7 +62,7 @@ async fn create(system: &System, wanted: Bootstrap) -> Result<bool, Error> {
     let login = Login { id: system.new_id(), email, name, password_hash };
     logins::insert(&tx, &login, system.now()).await?;
     let owner = enrol(&tx, system, founded.id, &login, &login.name, [founded.owner], []).await?;
-    let subject = format!("organization {organization}");
+    let subject = t!(subjects.organization, name = organization);
     let actor = Actor::member(owner);
     events::tell_of(&tx, system, founded.id, actor, subject, Happening::OrganizationCreated).await?;
     if let Some(token) = wanted.token {

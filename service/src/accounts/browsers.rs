@@ -44,9 +44,9 @@ impl Browser {
         // Programs name themselves first: "curl/8.5.0".
         let program = || self.agent.split(['/', ' ']).next().filter(|_| !self.keeps_cookies()).unwrap_or_default();
         let name = found(&BROWSERS).map_or_else(|| one_line(program(), 40), str::to_owned);
-        let name = if name.is_empty() { "Unknown browser".to_owned() } else { name };
+        let name = if name.is_empty() { t!(accounts.unknown_browser).to_owned() } else { name };
         match found(&SYSTEMS) {
-            Some(system) => format!("{name} on {system}"),
+            Some(system) => t!(accounts.browser_on_system, browser = name, system),
             None => name,
         }
     }
@@ -54,7 +54,7 @@ impl Browser {
 
 /// What a user agent contains, and the browser that it is then. Most contain the names of others, too, so the first counts.
 const BROWSERS: [(&str, &str); 10] = [
-    ("countersign/", "Countersign command line"),
+    ("countersign/", t!(accounts.command_line)),
     ("Edg", "Edge"),
     ("OPR/", "Opera"),
     ("SamsungBrowser/", "Samsung Internet"),

@@ -16,7 +16,7 @@ const LONGEST: usize = 255;
 /// # Errors
 /// [`Error::TokenForbidden`] for API tokens.
 pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Error> {
-    caller.in_person("read your account")?;
+    caller.in_person(t!(errors.read_account))?;
     let roster = facts::roster(&system.store.read().await?, caller.organization).await?;
     Ok(names(caller, &roster))
 }
@@ -26,7 +26,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Err
 /// # Errors
 /// [`Error::TokenForbidden`] for API tokens; [`Error::Invalid`] with the fields of [`CodeHostNames`].
 pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Result<CodeHostNames, Error> {
-    caller.in_person("change your account")?;
+    caller.in_person(t!(errors.change_account))?;
     let tx = system.store.write().await?;
     tx.permissions(caller).await?;
     organizations::lock(&tx, caller.organization).await?;
@@ -41,7 +41,7 @@ pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Resu
         }
         let holder = name.as_deref().and_then(|name| roster.member_at(host, name));
         if let Some(holder) = holder.filter(|holder| holder.active) {
-            errors.add(host.word(), format!("is the name of {} here. Ask them to remove it", holder.name));
+            errors.add(host.word(), t!(accounts.host_name_taken, name = holder.name));
         }
         changes.push((host, name, holder.map(|holder| holder.id)));
     }
@@ -53,13 +53,13 @@ pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Resu
         }
         members::set_name_at(&tx, caller.member, host, name.as_deref()).await?;
         told.push(match name {
-            Some(name) => format!("set their name at {} to {name}", host.title()),
-            None => format!("removed their name at {}", host.title()),
+            Some(name) => t!(subjects.set_host_name, host = host.title(), name),
+            None => t!(accounts.removed_host_name, host = host.title()),
         });
     }
     if !told.is_empty() {
         let happening = Happening::MemberChanged { change: told.join("; ") };
-        events::tell(&tx, system, caller, format!("member {}", caller.name), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.member, name = caller.name), happening).await?;
     }
     let roster = facts::roster(&tx, caller.organization).await?;
     tx.commit().await?;

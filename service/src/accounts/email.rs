@@ -41,7 +41,7 @@ pub async fn is_verified_of(system: &System, caller: &Caller, member: MemberId) 
     tx.permissions(caller).await?;
     let login = logins::of_member(&tx, member).await?;
     if !logins::members(&tx, login.id).await?.iter().any(|(organization, ..)| *organization == caller.organization) {
-        return Err(Error::NotFound("member"));
+        return Err(Error::NotFound(t!(errors.member)));
     }
     is_verified(&tx, login.id).await
 }
@@ -61,7 +61,7 @@ pub async fn account(system: &System, login: LoginId) -> Result<Account, Error> 
 pub async fn request_verification(system: &System, login: LoginId) -> Result<String, Error> {
     let Account { email, verified, .. } = account(system, login).await?;
     if verified {
-        return Err(Error::Conflict("your email address is already verified".to_owned()));
+        return Err(Error::Conflict(t!(accounts.already_verified).to_owned()));
     }
     send_link(system, login, &email).await?;
     Ok(email)
@@ -84,16 +84,16 @@ pub async fn request_change(
     let mut errors = FieldErrors::default();
     let email = input::email(&mut errors, "email", email);
     if email == login.email {
-        errors.add("email", "is already your address");
+        errors.add("email", t!(accounts.same_email));
     }
     errors.or(())?;
     if password::works(system, &login) {
         system.attempts().at(&login.email)?;
         if !system.hashing().verify(password, Some(&login.password_hash)).await? {
-            return Err(Error::field("password", "isn't your current password"));
+            return Err(Error::field("password", t!(accounts.wrong_password)));
         }
     } else if !proof.is_some_and(|proof| proof.counts(system.now())) {
-        return Err(Error::Conflict("confirm first that it's you".to_owned()));
+        return Err(Error::Conflict(t!(accounts.confirm_first).to_owned()));
     }
     send_link(system, login.id, &email).await?;
     Ok(email)
@@ -101,7 +101,7 @@ pub async fn request_change(
 
 async fn send_link(system: &System, login: LoginId, email: &str) -> Result<(), Error> {
     if system.mail_from().is_none() {
-        return Err(Error::Conflict("no mail server is configured".to_owned()));
+        return Err(Error::Conflict(t!(accounts.no_mail_server).to_owned()));
     }
     system.attempts().mail_to(email)?;
     let tx = system.store.write().await?;
@@ -135,7 +135,9 @@ pub async fn show(system: &System, login: LoginId, secret: &str) -> Result<Strin
 
 async fn standing(tx: &Tx, system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     let link = account_links::find(tx, Purpose::Email, &secret::fingerprint(secret), system.now()).await?;
-    link.filter(|link| link.login == login).and_then(|link| link.email).ok_or(Error::NotFound("verification link"))
+    link.filter(|link| link.login == login)
+        .and_then(|link| link.email)
+        .ok_or(Error::NotFound(t!(errors.verification_link)))
 }
 
 /// Verifies an address, which the login has from now on, in all its organizations. Its other links end. Gives the address.
@@ -160,7 +162,7 @@ pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<Str
 /// Gives a login an address that is verified.
 pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str) -> Result<(), Error> {
     if logins::by_email(tx, email).await?.is_some() {
-        return Err(Error::Conflict("this address already has an account".to_owned()));
+        return Err(Error::Conflict(t!(accounts.email_has_account).to_owned()));
     }
     let now = system.now();
     let held = logins::members(tx, login.id).await?;
@@ -169,9 +171,9 @@ pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str)
     }
     logins::change_email(tx, login.id, email, Some(now)).await?;
     for (organization, member, name) in held {
-        let change = format!("changed the email address from {} to {email}", login.email);
+        let change = t!(subjects.changed_email, before = login.email, after = email);
         let happening = Happening::MemberChanged { change };
-        events::tell_of(tx, system, organization, Actor::member(member), format!("member {name}"), happening).await?;
+        events::tell_of(tx, system, organization, Actor::member(member), t!(subjects.member, name), happening).await?;
     }
     let about = About::AddressChanged { to: email.to_owned() };
     account_mails::enqueue(tx, Some(login.id), &login.email, &about, now).await

@@ -72,7 +72,7 @@ async fn create_once(
     invitations::insert(&tx, &invitation, &hash).await?;
     let about = About::Invitation { organization: caller.organization, id };
     account_mails::enqueue(&tx, None, &invitation.email, &about, now).await?;
-    let subject = format!("invitation for {}", invitation.email);
+    let subject = t!(subjects.invitation, email = invitation.email);
     events::tell(&tx, system, caller, subject, Happening::MemberInvited).await?;
     tx.commit().await?;
     Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) })
@@ -111,13 +111,13 @@ fn drafted(
     let email = input::email(&mut errors, "email", &body.email);
     if let Some(member) = roster.members().find(|member| member.email == email) {
         let says = if member.active {
-            "is already a member's address".to_owned()
+            t!(accounts.invitee_is_member).to_owned()
         } else {
-            format!("is the address of {}, who is deactivated. Reactivate them instead", member.name)
+            t!(accounts.invitee_is_deactivated, name = member.name)
         };
         errors.add("email", says);
     } else if waiting.iter().any(|other| other.email == email) {
-        errors.add("email", "is already invited. Revoke that invitation first");
+        errors.add("email", t!(accounts.already_invited));
     }
     let mut roles = grants::roles(&mut errors, "orgRoles", &body.org_roles, roster);
     let teams = grants::teams(&mut errors, "teams", &body.teams, roster);
@@ -159,7 +159,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
     tx.authorize(caller, Permission::MembersManage).await?;
     let invitation = invitations::lock(&tx, caller.organization, id, system.now()).await?;
     invitations::revoke(&tx, id, system.now()).await?;
-    let subject = format!("invitation for {}", invitation.email);
+    let subject = t!(subjects.invitation, email = invitation.email);
     events::tell(&tx, system, caller, subject, Happening::InvitationRevoked).await?;
     tx.commit().await
 }
@@ -232,7 +232,7 @@ pub(super) async fn accept_with_provider(
     let standing = standing(tx, system, secret, true).await?;
     let invited = &standing.0.email;
     if *invited != login.email {
-        let says = format!("this invitation is for {invited}, and you logged in as {}", login.email);
+        let says = t!(accounts.invitation_for_other, invited, email = login.email);
         return Err(Error::Conflict(says));
     }
     join(tx, system, standing, login, &login.name).await
@@ -247,7 +247,7 @@ async fn join(
     name: &str,
 ) -> Result<OrganizationId, Error> {
     if roster.members().any(|member| member.email == login.email) {
-        return Err(Error::Conflict("this address is already a member's".to_owned()));
+        return Err(Error::Conflict(t!(accounts.already_member).to_owned()));
     }
     // Roles and teams may have been deleted since.
     let roles = invitation.roles.iter().copied().filter(|id| roster.role(*id).is_some());
@@ -255,7 +255,7 @@ async fn join(
     let member = enrol(tx, system, invitation.organization, login, name, roles, teams).await?;
     scim::at_invitation(tx, invitation.organization, member, &login.email).await?;
     invitations::accept(tx, invitation.id, system.now()).await?;
-    let (actor, subject) = (Actor::member(member), format!("member {name}"));
+    let (actor, subject) = (Actor::member(member), t!(subjects.member, name));
     events::tell_of(tx, system, invitation.organization, actor, subject, Happening::MemberJoined).await?;
     Ok(invitation.organization)
 }
@@ -270,7 +270,7 @@ async fn standing(tx: &Tx, system: &System, secret: &str, lock: bool) -> Result<
     let stands = invitation.invited_by.is_none_or(|by| {
         roster.may(by, Permission::MembersManage) && grants::may_grant(&roster, by, &invitation.roles).is_ok()
     });
-    if stands { Ok((invitation, roster)) } else { Err(Error::NotFound("invitation")) }
+    if stands { Ok((invitation, roster)) } else { Err(Error::NotFound(t!(errors.invitation))) }
 }
 
 /// Invites the first owner of a new organization, on behalf of nobody in it; gives the address.

@@ -55,7 +55,7 @@ pub async fn confirm_password(system: &System, login: LoginId, password: &Secret
     }
     drop(tx);
     match prove(system, &login.email, password).await {
-        Err(Error::BadCredentials) => Err(Error::field("password", "isn't your current password")),
+        Err(Error::BadCredentials) => Err(Error::field("password", t!(accounts.wrong_password))),
         proved => proved.map(drop),
     }
 }
@@ -79,13 +79,13 @@ pub async fn change_password(
     errors.or(())?;
     system.attempts().at(&login.email)?;
     if !system.hashing().verify(old, Some(&login.password_hash)).await? {
-        return Err(Error::field("old", "isn't your current password"));
+        return Err(Error::field("old", t!(accounts.wrong_password)));
     }
     let hash = system.hashing().hash(new).await?;
 
     let tx = system.store.write().await?;
     if !logins::set_password(&tx, &login, &hash).await? {
-        return Err(Error::Conflict("the password was just changed. Log in again".to_owned()));
+        return Err(Error::Conflict(t!(accounts.password_just_changed).to_owned()));
     }
     sessions::delete_of(&tx, login.id, keep).await?;
     account_links::delete_of(&tx, login.id).await?;

@@ -29,12 +29,12 @@ pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<St
     };
     let (actor, sentence) = if let Some(login) = known.filter(|_| verified) {
         let member = enrol(&tx, system, id, &login, &login.name, [owner], []).await?;
-        (Actor::member(member), format!("Created {name}. Its owner is {email}."))
+        (Actor::member(member), t!(accounts.organization_created, name, email))
     } else {
         let url = invitations::of_first_owner(&tx, system, id, &email, owner).await?;
-        (Actor::System, format!("Created {name}. Send this link to its owner: {url} (works once, expires in 7 days)"))
+        (Actor::System, t!(accounts.organization_created_with_link, name, url))
     };
-    events::tell_of(&tx, system, id, actor, format!("organization {name}"), Happening::OrganizationCreated).await?;
+    events::tell_of(&tx, system, id, actor, t!(subjects.organization, name), Happening::OrganizationCreated).await?;
     tx.commit().await?;
     Ok(sentence)
 }

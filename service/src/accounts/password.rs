@@ -88,7 +88,7 @@ pub(super) fn allowed(system: &System) -> Result<(), Error> {
     if system.has_passwords() {
         return Ok(());
     }
-    Err(Error::Conflict("passwords are turned off here. Log in with single sign-on".to_owned()))
+    Err(Error::Conflict(t!(accounts.passwords_off).to_owned()))
 }
 
 /// Whether somebody can log in to this login with its password.
@@ -105,13 +105,13 @@ pub(super) async fn first(system: &System, password: &SecretString) -> Result<St
 pub(super) fn check(errors: &mut FieldErrors, field: &str, password: &SecretString, email: &str) {
     let password = password.expose_secret();
     if password.is_empty() {
-        errors.add(field, "is required");
+        errors.add(field, t!(errors.required));
     } else if password.chars().count() < 8 {
-        errors.add(field, "must have at least 8 characters");
+        errors.add(field, t!(accounts.password_too_short));
     } else if password.len() > 1000 {
-        errors.add(field, "must be at most 1000 bytes");
+        errors.add(field, t!(accounts.password_too_long));
     } else if password.to_lowercase() == email {
-        errors.add(field, "must not be the email address");
+        errors.add(field, t!(accounts.password_is_email));
     }
 }
 

@@ -78,7 +78,7 @@ pub async fn delete_of_login(system: &System, login: LoginId, except: Option<&st
 pub async fn end(system: &System, login: LoginId, key: &str) -> Result<(), Error> {
     let tx = system.store.write().await?;
     if !sessions::delete_one_of(&tx, login, key).await? {
-        return Err(Error::NotFound("session"));
+        return Err(Error::NotFound(t!(errors.session)));
     }
     tx.commit().await
 }

@@ -32,7 +32,7 @@ pub async fn link(system: &System) -> Result<String, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
     if organizations::any(&tx).await? {
-        return Err(Error::Conflict("this installation is already set up".to_owned()));
+        return Err(Error::Conflict(t!(accounts.already_set_up).to_owned()));
     }
     setup_links::replace(&tx, &secret::fingerprint(&secret), now, now + LASTS).await?;
     tx.commit().await?;
@@ -75,12 +75,12 @@ pub async fn complete(system: &System, secret: &str, body: SetupBody) -> Result<
     let login = Login { id: system.new_id(), email, name, password_hash };
     logins::insert(&tx, &login, system.now()).await?;
     let owner = enrol(&tx, system, founded.id, &login, &login.name, [founded.owner], []).await?;
-    let subject = format!("organization {organization}");
+    let subject = t!(subjects.organization, name = organization);
     events::tell_of(&tx, system, founded.id, Actor::member(owner), subject, Happening::OrganizationCreated).await?;
     tx.commit().await?;
     Ok(SignedIn { login: login.id, organization: founded.id })
 }
 
 fn gone() -> Error {
-    Error::NotFound("set-up address")
+    Error::NotFound(t!(errors.setup_link))
 }

@@ -19,11 +19,11 @@ pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &Act
     let action = named(key);
     make(system, caller, ChangeReason::default(), None, |facts| {
         let before = facts.directory.actions().own(action).ok_or_else(|| match action {
-            Action::Custom(_) => Error::NotFound("action"),
-            built_in => Error::Conflict(format!("{built_in} is built in and can't be changed")),
+            Action::Custom(_) => Error::NotFound(t!(errors.action)),
+            built_in => Error::Conflict(t!(actions.built_in, action = built_in)),
         })?;
         if !body.key.trim().is_empty() && !body.key.trim().eq_ignore_ascii_case(key.as_str()) {
-            return Err(Error::field("key", format!("must stay `{key}`. To use another key, define another action")));
+            return Err(Error::field("key", t!(actions.key_fixed, key)));
         }
         let after = checked(&ActionBody { key: key.to_string(), ..body.clone() })?;
         Ok(Change::ChangeAction { action: after, base: before.digest() }.into())

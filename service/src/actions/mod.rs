@@ -35,7 +35,7 @@ pub async fn known(system: &System, caller: &Caller) -> Result<Actions, Error> {
 /// # Errors
 /// [`Error::NotFound`].
 pub async fn show(system: &System, caller: &Caller, action: Action) -> Result<ActionView, Error> {
-    ActionView::of(action, &known(system, caller).await?).ok_or(Error::NotFound("action"))
+    ActionView::of(action, &known(system, caller).await?).ok_or(Error::NotFound(t!(errors.action)))
 }
 
 /// The action that a key names. That of a built-in one is a key, too.

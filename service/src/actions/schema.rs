@@ -31,7 +31,7 @@ pub fn faults<'a>(actions: impl IntoIterator<Item = (String, &'a ActionBody)>) -
         // One that is too long is refused for that, and costs nothing more.
         let schema = schema.filter(|schema| schema.chars().count() <= ActionBody::LONGEST_SCHEMA);
         if let Some(Err(fault)) = schema.as_deref().map(read) {
-            errors.add(field, format!("isn't a JSON Schema that can be used: {fault}"));
+            errors.add(field, t!(actions.schema_invalid, fault));
         }
     }
     errors
@@ -54,19 +54,15 @@ pub fn with_faults<T>(found: Result<T, FieldErrors>, faults: FieldErrors) -> Res
 /// The fields of the payload that are not.
 pub fn check(schema: &str, payload: Option<&Payload>) -> Result<(), FieldErrors> {
     // It was checked when the action was defined, perhaps by a release that could read more.
-    let validator = read(schema).map_err(|fault| {
-        let says =
-            "can't be checked, because this action's schema no longer works. Correct the schema in Settings → Actions";
-        FieldErrors::one("payload", format!("{says}: {fault}"))
-    })?;
+    let validator = read(schema).map_err(|fault| FieldErrors::one("payload", t!(actions.schema_broken, fault)))?;
     let (field, value): (_, Option<Value>) = match payload {
         None if validator.is_valid(&Value::Null) => return Ok(()),
-        None => return Err(FieldErrors::one("payload", "is required, because this action has a schema for it")),
+        None => return Err(FieldErrors::one("payload", t!(actions.payload_required))),
         Some(Payload::Json { json, .. }) => ("payload.json", json.read().ok()),
         Some(text) => ("payload.text", serde_json::from_str(&text.text()).ok()),
     };
     let Some(value) = value else {
-        return Err(FieldErrors::one("payload", "must be JSON, because this action has a schema for it"));
+        return Err(FieldErrors::one("payload", t!(actions.payload_not_json)));
     };
     let large = payload.is_some_and(|payload| payload.sizes().0 > LARGE);
     let faults: Vec<ValidationError> = if large {
@@ -77,7 +73,7 @@ pub fn check(schema: &str, payload: Option<&Payload>) -> Result<(), FieldErrors>
     let mut errors = FieldErrors::default();
     for fault in &faults {
         // What is wrong can be a secret, and pipelines keep what they are told.
-        errors.add(format!("{field}{}", path(fault)), in_short(&fault.masked_with("this value")));
+        errors.add(format!("{field}{}", path(fault)), in_short(&fault.masked_with(t!(actions.masked_value))));
     }
     errors.or(())
 }

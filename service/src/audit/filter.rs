@@ -92,33 +92,36 @@ impl Filter {
             let environment = directory.environment(environment(text, within, directory)?)?;
             Some(directory.name(&Target::of(environment)))
         };
-        let kinds = self.kinds.iter().map(|kind| format!("“{}”", kind.title())).collect::<Vec<_>>().join(" or ");
+        let kinds = self.kinds.iter().map(|kind| format!("“{}”", kind.title())).collect::<Vec<_>>().join(t!(audit.or));
         let instant = |at: Timestamp| at.format("%-d %B %Y, %H:%M UTC").to_string();
         let parts = [
-            ("by", said(&self.actor, |text| Some(scene.roster.member_name(scene.roster.find_actor(text)?).to_owned()))),
-            ("of the kind", given(Some(&kinds)).map(str::to_owned)),
             (
-                "in the project",
+                t!(audit.by),
+                said(&self.actor, |text| Some(scene.roster.member_name(scene.roster.find_actor(text)?).to_owned())),
+            ),
+            (t!(audit.of_kind), given(Some(&kinds)).map(str::to_owned)),
+            (
+                t!(audit.in_project),
                 said(&self.project, |text| directory.find_project(text).map(|found| found.slug.clone())),
             ),
-            ("in the environment", said(&self.environment, at)),
+            (t!(audit.in_environment), said(&self.environment, at)),
             (
-                "at the cluster",
+                t!(audit.at_cluster),
                 said(&self.cluster, |text| directory.find_cluster(text).map(|found| found.slug.clone())),
             ),
-            ("of the request", said(&self.request, |text| Some(format!("#{}", text.parse::<u64>().ok()?)))),
-            ("of the break-glass session", self.session.map(|id| id.to_string())),
-            ("not before", self.from.map(instant)),
-            ("before", self.until.map(instant)),
-            ("containing", said(&self.text, |text| Some(format!("“{text}”")))),
+            (t!(audit.of_request), said(&self.request, |text| Some(format!("#{}", text.parse::<u64>().ok()?)))),
+            (t!(audit.of_session), self.session.map(|id| id.to_string())),
+            (t!(audit.not_before), self.from.map(instant)),
+            (t!(audit.before), self.until.map(instant)),
+            (t!(audit.containing), said(&self.text, |text| Some(format!("“{text}”")))),
         ];
         let parts = parts.into_iter().filter_map(|(words, value)| Some(format!("{words} {}", value?)));
         let parts = parts.collect::<Vec<_>>().join(", ");
         match (self.prominent, parts.as_str()) {
             (false, "") => String::new(),
-            (true, "") => "important events".to_owned(),
-            (false, parts) => format!("events {parts}"),
-            (true, parts) => format!("important events {parts}"),
+            (true, "") => t!(audit.important_events).to_owned(),
+            (false, parts) => t!(audit.events_filtered, filters = parts),
+            (true, parts) => t!(audit.important_events_filtered, filters = parts),
         }
     }
 }

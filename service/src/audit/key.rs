@@ -23,7 +23,7 @@ use secrecy::{ExposeSecret, SecretString};
 pub fn read_key(text: &SecretString) -> Result<SigningKey, Error> {
     let mut bytes = [0; 32];
     hex::decode_to_slice(text.expose_secret().trim(), &mut bytes)
-        .map_err(|_| Error::field("audit-key-file", "must have 64 hexadecimal digits"))?;
+        .map_err(|_| Error::field("audit-key-file", t!(audit.key_digits)))?;
     Ok(SigningKey::from_bytes(&bytes))
 }
 
@@ -34,7 +34,7 @@ pub struct Keyless(pub String);
 /// What needs the key clashes with its being away.
 impl From<Keyless> for Error {
     fn from(Keyless(why): Keyless) -> Self {
-        Self::Conflict(format!("the audit log can't be signed: {why}"))
+        Self::Conflict(t!(audit.cannot_sign, why))
     }
 }
 
@@ -82,9 +82,7 @@ pub async fn signer(system: &System) -> Result<Result<SigningKey, Keyless>, Erro
 /// The key that the database keeps; `None` where one may be made.
 async fn kept(tx: &Tx) -> Result<Result<Option<SigningKey>, Keyless>, Error> {
     Ok(match kept_key(tx).await? {
-        Ok(None) if any_signed(tx).await? => {
-            Err(Keyless("the key that signed earlier checkpoints is missing".to_owned()))
-        }
+        Ok(None) if any_signed(tx).await? => Err(Keyless(t!(audit.key_missing).to_owned())),
         Ok(key) => Ok(key),
         Err(why) => Err(Keyless(why)),
     })

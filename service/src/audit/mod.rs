@@ -36,7 +36,7 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
         return Ok(Page { items: Vec::new(), next: None });
     };
     if after.is_some_and(|after| !after.suits(&criteria)) {
-        return Err(Error::field("after", "belongs to a page in another order"));
+        return Err(Error::field("after", t!(errors.page_of_other_order)));
     }
     let seen = log::find(&tx, caller.organization, &criteria, after, seek.limit(), &scene.roster).await?;
     Ok(Page { items: seen.events, next: seen.next.map(|next| next.to_string()) })

@@ -139,7 +139,7 @@ async fn broken(tx: &Tx, system: &System, organization: OrganizationId, fault: &
     tracing::error!(%organization, sequence, fault = %kind, says, "the audit log is not what was recorded");
     catch_up(tx, organization).await?;
     let happening = Happening::AuditBroken { sequence, fault: kind, says };
-    tell_of(tx, system, organization, Actor::System, "audit log".to_owned(), happening).await
+    tell_of(tx, system, organization, Actor::System, t!(subjects.audit_log).to_owned(), happening).await
 }
 
 /// What a round sees.

@@ -51,7 +51,7 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<V
 /// [`Error::NotFound`].
 pub async fn show(system: &System, caller: &Caller, id: BindingId) -> Result<BindingView, Error> {
     let all = list(system, caller, &Filter::default()).await?;
-    all.into_iter().find(|binding| binding.id == id).ok_or(Error::NotFound("binding"))
+    all.into_iter().find(|binding| binding.id == id).ok_or(Error::NotFound(t!(errors.binding)))
 }
 
 /// Attaches a policy to one resource at the level of its scope. Needs `policies.manage`. Gives the
@@ -109,16 +109,16 @@ async fn bound_earlier(
     let request = match requests::read(tx, caller.organization, RequestId(id), now).await {
         Ok(request) => request,
         // It was bound at once, and unbound since.
-        Err(Error::Refused(Refusal::RequestNotFound)) => return Err(Error::NotFound("binding")),
+        Err(Error::Refused(Refusal::RequestNotFound)) => return Err(Error::NotFound(t!(errors.binding))),
         Err(other) => return Err(other),
     };
     let Some(Payload::Json { json, .. }) = requests::payload(tx, request.id).await? else {
-        return Err(Error::NotFound("binding"));
+        return Err(Error::NotFound(t!(errors.binding)));
     };
     let set: ChangeSet = json.read().map_err(Error::internal)?;
     match set.changes.as_slice() {
         [Change::Bind { binding, .. }] => Ok((*binding, Gated::of(&request))),
-        _ => Err(Error::NotFound("binding")),
+        _ => Err(Error::NotFound(t!(errors.binding))),
     }
 }
 
@@ -154,7 +154,7 @@ async fn existing(
 ) -> Result<Gated, Error> {
     let gated = change(system, caller, why, None, |facts| {
         let there = facts.policies.bindings.iter().any(|binding| binding.id == id);
-        if there { Ok(wanted.into()) } else { Err(Error::NotFound("binding")) }
+        if there { Ok(wanted.into()) } else { Err(Error::NotFound(t!(errors.binding))) }
     })
     .await?;
     Ok(gated.unwrap_or(Gated::Done { request: None }))
@@ -186,6 +186,6 @@ pub(crate) fn place(body: &PlaceBody, directory: &Directory) -> Result<Place, Er
             .find_cluster(&text)
             .map(|cluster| Place::Cluster(cluster.id))
             .ok_or_else(|| Error::field("cluster", directory.no_cluster(&text))),
-        _ => Err(Error::field("policy", "needs exactly one of organization, project, environment, cluster")),
+        _ => Err(Error::field("policy", t!(policies.needs_one_target))),
     }
 }

@@ -110,8 +110,11 @@ fn row(session: &SessionView, roster: &Roster) -> [String; COLUMNS.len()] {
     };
     let review = session.review.as_ref();
     let open = review.map(|review| review.follow_ups.iter().filter(|asked| asked.done_at.is_none()).count());
-    let policies =
-        session.skipped.policies.iter().map(|policy| format!("{} (version {})", policy.name, policy.version));
+    let policies = session
+        .skipped
+        .policies
+        .iter()
+        .map(|policy| t!(break_glass.policy_version, policy = policy.name, version = policy.version));
     [
         instant(session.started_at),
         session.ended_at.map(instant).unwrap_or_default(),

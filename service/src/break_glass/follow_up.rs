@@ -18,7 +18,7 @@ pub async fn finish_follow_up(system: &System, caller: &Caller, id: FollowUpId) 
     tx.permissions(caller).await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let found = break_glass::by_follow_up(&tx, organization, id).await?;
-    let (kept, mut found) = found.ok_or(Error::NotFound("follow-up"))?;
+    let (kept, mut found) = found.ok_or(Error::NotFound(t!(errors.follow_up)))?;
     let session = kept.session.id;
     let at = facts.sessions.instant(system.now());
     let step = kept.session.follow_up_done(&mut found, caller.member, &facts.roster, at)?;

@@ -41,7 +41,7 @@ pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> 
     if !changes.is_empty() {
         let name = organizations::show(&tx, caller.organization).await?.name;
         let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, format!("organization {name}"), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.organization, name), happening).await?;
     }
     tx.commit().await?;
     Ok(after)
@@ -50,28 +50,38 @@ pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> 
 /// What changes, in words for the audit log.
 fn changes(before: &LimitsBody, after: &LimitsBody) -> Vec<String> {
     let mut changes = Vec::new();
-    let mut number = |what: &str, before: i64, after: i64, unit: &str| {
-        if before != after {
-            changes.push(format!("changed {what} from {before} to {after}{unit}"));
-        }
-    };
-    number("the shortest break-glass session", before.shortest_minutes, after.shortest_minutes, " minutes");
-    number("the longest break-glass session", before.longest_minutes, after.longest_minutes, " minutes");
-    number("the pause between break-glass sessions", before.pause_minutes, after.pause_minutes, " minutes");
-    number(
-        "the break-glass sessions per month before owners are alerted",
-        before.sessions_a_month,
-        after.sessions_a_month,
-        "",
-    );
-    number("the time to review break-glass sessions", before.review_days, after.review_days, " days");
+    if before.shortest_minutes != after.shortest_minutes {
+        changes.push(t!(
+            break_glass.changed_shortest,
+            before = before.shortest_minutes,
+            after = after.shortest_minutes
+        ));
+    }
+    if before.longest_minutes != after.longest_minutes {
+        changes.push(t!(break_glass.changed_longest, before = before.longest_minutes, after = after.longest_minutes));
+    }
+    if before.pause_minutes != after.pause_minutes {
+        changes.push(t!(break_glass.changed_pause, before = before.pause_minutes, after = after.pause_minutes));
+    }
+    if before.sessions_a_month != after.sessions_a_month {
+        changes.push(t!(
+            break_glass.changed_per_month,
+            before = before.sessions_a_month,
+            after = after.sessions_a_month
+        ));
+    }
+    if before.review_days != after.review_days {
+        changes.push(t!(break_glass.changed_review_time, before = before.review_days, after = after.review_days));
+    }
     if before.review_blocks != after.review_blocks {
-        let does = if after.review_blocks { "block" } else { "no longer block" };
-        changes.push(format!("let overdue reviews {does} the next break-glass session"));
+        let change =
+            if after.review_blocks { t!(break_glass.reviews_block) } else { t!(break_glass.reviews_no_longer_block) };
+        changes.push(change.to_owned());
     }
     if before.require_step_up != after.require_step_up {
-        let does = if after.require_step_up == Some(true) { "required" } else { "no longer required" };
-        changes.push(format!("{does} a passkey or a code to start break-glass"));
+        let is_required = after.require_step_up == Some(true);
+        let change = if is_required { t!(break_glass.required_step_up) } else { t!(break_glass.dropped_step_up) };
+        changes.push(change.to_owned());
     }
     changes
 }

@@ -37,7 +37,7 @@ use governance::wire::break_glass::{SessionParts, SessionView};
 
 /// Refuses tokens.
 fn in_person(caller: &Caller) -> Result<(), Error> {
-    caller.in_person("start, end or review break-glass sessions")
+    caller.in_person(t!(errors.use_break_glass))
 }
 
 /// Sessions as the caller sees them.

@@ -71,10 +71,10 @@ fn check(system: &System, body: &ReviewBody, facts: &Facts) -> Result<Account, F
         String::new()
     });
     if errors.is_empty() && account.is_empty() {
-        errors.add("account", "say what happened");
+        errors.add("account", t!(break_glass.account_missing));
     }
     if body.follow_ups.len() > MOST {
-        errors.add("followUps", format!("must be at most {MOST}"));
+        errors.add("followUps", t!(errors.at_most, most = MOST));
     }
     let mut follow_ups = Vec::new();
     for (number, asked) in body.follow_ups.iter().take(MOST).enumerate() {
@@ -88,8 +88,8 @@ fn check(system: &System, body: &ReviewBody, facts: &Facts) -> Result<Account, F
             Some(owner) => {
                 follow_ups.push(FollowUp { id: system.new_id(), what, owner, due: asked.due, done: None });
             }
-            None if asked.owner.trim().is_empty() => errors.add(field("owner"), "choose who does it"),
-            None => errors.add(field("owner"), format!("`{}` isn't an active member", asked.owner)),
+            None if asked.owner.trim().is_empty() => errors.add(field("owner"), t!(break_glass.owner_missing)),
+            None => errors.add(field("owner"), t!(break_glass.owner_not_member, name = asked.owner)),
         }
     }
     errors.or(Account { account, justified: body.justified, follow_ups })

@@ -83,10 +83,7 @@ async fn started(
         }
         None => {
             let (number, state) = (request.number, request.state_at(system.now()));
-            Err(Error::Conflict(format!(
-                "request #{number} for this session {}. Request another session",
-                state.phrase()
-            )))
+            Err(Error::Conflict(t!(break_glass.request_closed, number, state = state.phrase())))
         }
     }
 }
@@ -101,13 +98,13 @@ async fn check(
     let mut errors = FieldErrors::default();
     let reason = check_text("reason", &body.reason);
     match &reason {
-        Ok(reason) if reason.is_empty() => errors.add("reason", "say why you need it"),
+        Ok(reason) if reason.is_empty() => errors.add("reason", t!(break_glass.reason_missing)),
         Ok(_) => {}
         Err(wrong) => errors.0.extend(wrong.0.clone()),
     }
     let find = |text: &str| facts.directory.actions().find(text).map_err(|unknown| unknown.to_string());
     let actions = input::named(&mut errors, "actions", &body.actions, find);
-    let scope = body.scope.places(&facts.directory, "this organization").unwrap_or_else(|wrong| {
+    let scope = body.scope.places(&facts.directory, t!(break_glass.whole_organization)).unwrap_or_else(|wrong| {
         errors.0.extend(wrong.0);
         BTreeSet::new()
     });
@@ -116,11 +113,11 @@ async fn check(
     for id in &body.tokens {
         match own.iter().find(|token| token.id.0 == *id) {
             Some(token) => named.push(Ref::new(*id, &token.name)),
-            None => errors.add("tokens", format!("`{id}` isn't one of your valid API tokens")),
+            None => errors.add("tokens", t!(break_glass.not_your_token, id)),
         }
     }
     if !body.understood {
-        errors.add("understood", "confirm that you understand this");
+        errors.add("understood", t!(break_glass.confirm_understood));
     }
     let grant = Grant { actions, scope, tokens: body.tokens.iter().copied().map(TokenId).collect() };
     let length = TimeDelta::try_minutes(body.minutes).unwrap_or_default();
@@ -154,10 +151,10 @@ pub(crate) async fn begin(
     facts: &Facts,
 ) -> Result<Result<String, String>, Error> {
     let Some(Payload::Json { json, .. }) = requests::payload(tx, request.id).await? else {
-        return Ok(Err("The request has no session details.".to_owned()));
+        return Ok(Err(t!(break_glass.result_no_details).to_owned()));
     };
     let Some(new_session) = json.read::<SessionPayload>().ok().and_then(|asked| asked.new_session()) else {
-        return Ok(Err("The request has an outdated format. Request the session again.".to_owned()));
+        return Ok(Err(t!(break_glass.result_outdated).to_owned()));
     };
     let limits = &facts.settings.break_glass;
     let now = system.now();
@@ -165,14 +162,14 @@ pub(crate) async fn begin(
     let holder = request.requester;
     let name = facts.roster.member_name(holder);
     // These words stand on the request for everybody to read, so they name the holder.
-    let not_now = |refusal: Refusal| Ok(Err(format!("Not possible now: {}.", refusal.about(name))));
+    let not_now = |refusal: Refusal| Ok(Err(t!(break_glass.result_not_now, reason = refusal.about(name))));
     if !facts.roster.may(holder, Permission::BreakGlassInitiate) {
         return not_now(Refusal::MayNot(Permission::BreakGlassInitiate));
     }
     if let Err(wrong) = new_session.check(limits) {
         let wrong: Vec<String> =
             wrong.0.into_iter().map(|error| format!("{} {}", error.field, error.message)).collect();
-        return Ok(Err(format!("No longer possible: {}.", wrong.join("; "))));
+        return Ok(Err(t!(break_glass.result_impossible, reasons = wrong.join("; "))));
     }
     let month = Limits::month_of(now, facts.settings.timezone);
     let past = break_glass::past(tx, organization, holder, (limits, month), at).await?;
@@ -197,5 +194,5 @@ pub(crate) async fn begin(
         now,
     );
     break_glass::insert(tx, organization, &step).await?;
-    Ok(Ok(format!("The session is active for {minutes} minutes.")))
+    Ok(Ok(t!(break_glass.result_active, minutes)))
 }

@@ -24,7 +24,7 @@ pub async fn create(
     body: DelegationBody,
     key: Option<&Idempotency>,
 ) -> Result<DelegationView, Error> {
-    caller.in_person("set up delegations")?;
+    caller.in_person(t!(errors.set_up_delegations))?;
     once(key, || create_once(system, caller, &body, key)).await
 }
 
@@ -41,7 +41,7 @@ async fn create_once(
     let others = delegations::unended(&tx, caller.organization).await?;
     let others: Vec<Delegation> = others.into_iter().map(|other| other.delegation).collect();
     if let Some(id) = recall(&tx, caller, key).await? {
-        let made = others.iter().find(|other| other.id.0 == id).ok_or(Error::NotFound("delegation"))?;
+        let made = others.iter().find(|other| other.id.0 == id).ok_or(Error::NotFound(t!(errors.delegation)))?;
         return Ok(DelegationView::of(made, roster));
     }
     let delegation = read(body, system.new_id(), caller.member, roster)?;
@@ -59,7 +59,7 @@ fn read(body: &DelegationBody, id: DelegationId, from: MemberId, roster: &Roster
     let note = optional_text(&mut errors, "note", &body.note, NOTE_MOST);
     let to = roster.find_member(&body.delegate).map(|member| member.id);
     if body.delegate.trim().is_empty() {
-        errors.add("delegate", "is required");
+        errors.add("delegate", t!(errors.required));
     } else if to.is_none() {
         errors.add("delegate", roster.no_member(&body.delegate));
     }

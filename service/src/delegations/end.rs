@@ -17,7 +17,7 @@ pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(
     let roster = facts::load_for_change(&tx, caller.organization).await?.roster;
     let unended = delegations::unended(&tx, caller.organization).await?;
     let found = unended.iter().map(|unended| &unended.delegation).find(|delegation| delegation.id == id);
-    let delegation = found.ok_or(Error::NotFound("delegation"))?;
+    let delegation = found.ok_or(Error::NotFound(t!(errors.delegation)))?;
     if caller.token.is_some() || ![delegation.from, delegation.to].contains(&caller.member) {
         tx.authorize(caller, Permission::MembersManage).await?;
     }

@@ -30,7 +30,7 @@ async fn tell(
 ) -> Result<(), Error> {
     let member = |id: MemberId| MemberRef { id, name: roster.member_name(id).to_owned() };
     let (delegator, delegate) = (member(delegation.from), member(delegation.to));
-    let subject = format!("delegation from {} to {}", delegator.name, delegate.name);
+    let subject = t!(subjects.delegation, delegator = delegator.name, delegate = delegate.name);
     let (first_day, last_day, note) = (delegation.first, delegation.last, String::new());
     let told = happening(DelegationRef { delegator, delegate, first_day, last_day, note });
     events::tell_of(tx, system, organization, actor, subject, told).await

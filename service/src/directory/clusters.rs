@@ -34,7 +34,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, 
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterView, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    directory.cluster(id).map(|cluster| views::cluster(cluster, &directory)).ok_or(Error::NotFound("cluster"))
+    directory.cluster(id).map(|cluster| views::cluster(cluster, &directory)).ok_or(Error::NotFound(t!(errors.cluster)))
 }
 
 /// Creates a cluster that hosts nothing yet.
@@ -61,7 +61,7 @@ async fn create_once(
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound("cluster"))?;
+        let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
         return Ok(views::cluster(cluster, &directory));
     }
     let Checked { cluster, aliases, labels } = checked(system.new_id(), &body, &directory)?;
@@ -91,7 +91,7 @@ pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: Clust
     tx.authorize(caller, Permission::ResourcesManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let before = directory.cluster(id).ok_or(Error::NotFound("cluster"))?;
+    let before = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
     let Checked { cluster: after, aliases, labels } = checked(id, &body, &directory)?;
     let place = Place::Cluster(id);
     let relabelled = labels::changes(directory.labels(place), &labels);
@@ -131,12 +131,11 @@ pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(
     tx.authorize(caller, Permission::ResourcesManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let cluster = directory.cluster(id).ok_or(Error::NotFound("cluster"))?;
+    let cluster = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
     gates::cluster(&tx, caller, id).await?;
     let hosted = directory.environments().filter(|environment| environment.cluster == Some(id)).count();
     if hosted > 0 {
-        let what = if hosted == 1 { "1 environment".to_owned() } else { format!("{hosted} environments") };
-        return Err(Error::Conflict(format!("{} hosts {what}. Move them first", cluster.slug)));
+        return Err(Error::Conflict(t!(directory.cluster_hosts, cluster = cluster.slug, count = hosted)));
     }
     gates::unbound(&tx, caller, Place::Cluster(id), &directory).await?;
     if resources::delete_cluster(&tx, id, system.now()).await? {
@@ -165,7 +164,7 @@ fn checked(id: ClusterId, body: &ClusterBody, directory: &Directory) -> Result<C
         field: "slug",
         name: &slug,
         before: directory.cluster(id).map(|cluster| cluster.slug.as_str()),
-        taken: "is the slug of another cluster",
+        taken: t!(directory.cluster_slug_taken),
         aliases: body.aliases.as_deref(),
     };
     let others = directory.clusters().map(|cluster| Place::Cluster(cluster.id));

@@ -36,7 +36,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentVie
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let environment = directory.environment(id).ok_or(Error::NotFound("environment"))?;
+    let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
     Ok(views::environment(environment, &directory))
 }
 
@@ -64,7 +64,7 @@ async fn create_once(
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let environment = directory.environment(EnvironmentId(id)).ok_or(Error::NotFound("environment"))?;
+        let environment = directory.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
         return Ok(views::environment(environment, &directory));
     }
     let Checked { environment, aliases, labels } = checked(system.new_id(), None, &body, &directory)?;
@@ -100,7 +100,7 @@ pub async fn update(
     tx.authorize(caller, Permission::ResourcesManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let before = directory.environment(id).ok_or(Error::NotFound("environment"))?;
+    let before = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
     let Checked { environment: after, aliases, labels } = checked(id, Some(before), &body, &directory)?;
     let place = Place::Environment(id);
     // Another name can lead pipelines to an environment with other policies, as renaming can.
@@ -138,10 +138,10 @@ pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Resu
     tx.authorize(caller, Permission::ResourcesManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let environment = directory.environment(id).ok_or(Error::NotFound("environment"))?;
+    let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
     gates::environment(&tx, caller, environment, &directory).await?;
     if environment.freeze.is_some() {
-        return Err(Error::Conflict(format!("{} is frozen. Unfreeze it first", environment.name)));
+        return Err(Error::Conflict(t!(directory.frozen, environment = environment.name)));
     }
     let place = Place::Environment(id);
     gates::unbound(&tx, caller, place, &directory).await?;
@@ -174,7 +174,7 @@ fn checked(
         field: "name",
         name: &name,
         before: before.map(|before| before.name.as_str()),
-        taken: "is the name of another environment of this project",
+        taken: t!(directory.environment_name_taken),
         aliases: body.aliases.as_deref(),
     };
     let here = directory.environments().filter(|other| Some(other.project) == project);
@@ -183,10 +183,10 @@ fn checked(
     let cluster = body.cluster.as_deref().map(str::trim).filter(|text| !text.is_empty());
     let found = cluster.and_then(|text| directory.find_cluster(text)).map(|cluster| cluster.id);
     if let (Some(text), None) = (cluster, found) {
-        errors.add("cluster", format!("cluster `{text}` not found"));
+        errors.add("cluster", t!(directory.cluster_not_found, name = text));
     }
     let freeze = before.and_then(|before| before.freeze.clone());
-    let project = errors.or(project)?.ok_or_else(|| Error::field("project", "is required"))?;
+    let project = errors.or(project)?.ok_or_else(|| Error::field("project", t!(errors.required)))?;
     Ok(Checked { environment: Environment { id, project, name, cluster: found, freeze }, aliases, labels })
 }
 
@@ -201,16 +201,16 @@ fn project(
     match (before, found) {
         (Some(before), _) if text.is_empty() || found == Some(before.project) => Some(before.project),
         (Some(_), _) => {
-            errors.add("project", "an environment can't move to another project");
+            errors.add("project", t!(directory.environment_cannot_move));
             None
         }
         (None, Some(project)) => Some(project),
         (None, None) if text.is_empty() => {
-            errors.add("project", "is required");
+            errors.add("project", t!(errors.required));
             None
         }
         (None, None) => {
-            errors.add("project", format!("project `{text}` not found"));
+            errors.add("project", t!(directory.project_not_found, name = text));
             None
         }
     }

@@ -54,23 +54,23 @@ async fn erasable(
     body: &ErasureBody,
 ) -> Result<(Member, Roster, String), Error> {
     let roster = facts::roster(tx, caller.organization).await?;
-    let member = roster.member(id).cloned().ok_or(Error::NotFound("member"))?;
-    caller.in_person("erase personal data")?;
+    let member = roster.member(id).cloned().ok_or(Error::NotFound(t!(errors.member)))?;
+    caller.in_person(t!(errors.erase_personal_data))?;
     if !grants::is_owner(&roster, caller.member) {
         return Err(Error::OwnersOnly);
     }
     let reason = body.check(&member.name)?;
     if member.active {
-        return Err(Error::Conflict(format!("{} is active. Deactivate them first", member.name)));
+        return Err(Error::Conflict(t!(directory.erase_active, name = member.name)));
     }
     if erasures::is_erased(tx, id).await? {
-        return Err(Error::Conflict("their personal data is already erased".to_owned()));
+        return Err(Error::Conflict(t!(directory.already_erased).to_owned()));
     }
     // The provider would send them again, and they would be a new, active member.
     for connection in connections::of_organization(tx, caller.organization).await? {
         let Some(provider) = system.provider(&connection.issuer) else { continue };
         if users::of_member(tx, connection.id, id).await?.is_some_and(|user| user.active) {
-            let says = format!("{} is still active at {}. Remove them there first", member.name, provider.name);
+            let says = t!(directory.erase_active_at_provider, name = member.name, provider = provider.name);
             return Err(Error::Conflict(says));
         }
     }

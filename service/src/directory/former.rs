@@ -191,11 +191,12 @@ impl NameChange<'_> {
         if !labels.is_empty() {
             let labelled = self.after.clone().with_labels(next, labels.clone());
             if let Some(loss) = self.set.lost(&labelled, self.after).first() {
-                return Err(Error::Conflict(format!(
-                    "{} protected the earlier {kind} {name} by its labels ({}), and changes of that policy are protected; \
-                     add these labels, or change that policy first",
-                    loss.policy,
-                    labels::texts(labels).join(", ")
+                return Err(Error::Conflict(t!(
+                    directory.earlier_by_labels,
+                    policy = loss.policy,
+                    kind,
+                    name,
+                    labels = labels::texts(labels).join(", ")
                 )));
             }
         }
@@ -204,10 +205,12 @@ impl NameChange<'_> {
         let then = PolicySet { policies: self.set.policies.clone(), bindings };
         match then.lost_by_name((earlier.place, &earlier.directory), self.set, (next, self.after)) {
             None => Ok(()),
-            Some(policy) => Err(Error::Conflict(format!(
-                "{} protected the earlier {kind} {name}, and changes of that policy are protected. {}",
-                policy.template.name,
-                self.advice(&then, policy, earlier, next)
+            Some(policy) => Err(Error::Conflict(t!(
+                directory.earlier_protected,
+                policy = policy.template.name,
+                kind,
+                name,
+                advice = self.advice(&then, policy, earlier, next)
             ))),
         }
     }
@@ -219,7 +222,7 @@ impl NameChange<'_> {
             && let Some(environment) = was.cluster(old).and_then(|cluster| cluster.environment.clone())
             && let Some(cluster) = self.after.cluster(new)
         {
-            let says = format!("Let this one count as {environment}, too, or change that policy first");
+            let says = t!(directory.advice_count_as, environment);
             let counting = Cluster { environment: Some(environment), ..cluster.clone() };
             let counting = self.after.clone().with_cluster(counting);
             let lost = then.lost_by_name((earlier.place, was), self.set, (next, &counting));
@@ -231,17 +234,13 @@ impl NameChange<'_> {
         let enforced = |binding: &&Binding| binding.mode == Mode::Enforce;
         let mut bindings = then.bindings_of(policy.id).filter(enforced).map(|binding| binding.place);
         let bound = bindings.find(|place| place.holds(&target, was));
-        let other = "Change that policy first".to_owned();
+        let other = t!(directory.advice_change_policy).to_owned();
         let Some(bound) = bound else { return other };
         let there = bound.name(self.after);
         let here = match (bound, next) {
             (Place::Cluster(cluster), Place::Environment(_)) => {
                 let hosted = self.after.cluster_of(&next.target(self.after)) == Some(cluster);
-                return if hosted {
-                    other
-                } else {
-                    format!("Run it on {there}, or unbind that policy from {there} first")
-                };
+                return if hosted { other } else { t!(directory.advice_run_on, cluster = there) };
             }
             (Place::Project(_), Place::Environment(id)) => {
                 self.after.environment(id).map(|environment| Place::Project(environment.project))
@@ -253,12 +252,9 @@ impl NameChange<'_> {
         match here.filter(|here| !bound_here(here)) {
             None => other,
             Some(here) if self.before.names(here).next().is_some() => {
-                format!("Bind that policy to {} first, or unbind it from {there}", here.name(self.before))
+                t!(directory.advice_bind, new = here.name(self.before), old = there)
             }
-            Some(_) => format!(
-                "Create this one under another name, bind that policy to it and rename it, or unbind that policy from \
-                 {there} first"
-            ),
+            Some(_) => t!(directory.advice_other_name, old = there),
         }
     }
 }

@@ -61,7 +61,7 @@ pub async fn labels(tx: &Tx, caller: &Caller, id: ClusterId, directory: &Directo
 pub async fn unbound(tx: &Tx, caller: &Caller, place: Place, directory: &Directory) -> Result<(), Error> {
     let bindings = policies::bindings(tx, caller.organization).await?;
     if bindings.iter().any(|binding| binding.place == place) {
-        return Err(Error::Conflict(format!("a policy is bound to {}. Unbind it first", place.name(directory))));
+        return Err(Error::Conflict(t!(directory.policy_is_bound, target = place.name(directory))));
     }
     Ok(())
 }
@@ -74,10 +74,7 @@ pub async fn keeps_its_gates(tx: &Tx, caller: &Caller, before: &Directory, after
     let set = facts::policy_set(tx, caller.organization).await?;
     match set.lost(before, after).first() {
         None => Ok(()),
-        Some(loss) => Err(Error::Conflict(format!(
-            "after this change, {} would no longer apply to {}, and its policies are protected. Change that policy first",
-            loss.policy, loss.target
-        ))),
+        Some(loss) => Err(Error::Conflict(t!(directory.would_lose_policy, policy = loss.policy, target = loss.target))),
     }
 }
 
@@ -91,7 +88,7 @@ pub async fn zone(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     if tied.is_empty() {
         return Ok(());
     }
-    let says = "uses the organization's time zone, and is protected from changes. Give it its own time zone first";
+    let says = t!(directory.policy_uses_time_zone);
     Err(Error::Conflict(format!("{tied} {says}")))
 }
 

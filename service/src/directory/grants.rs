@@ -69,7 +69,7 @@ pub fn check(
     taken: &BTreeSet<OrgRoleId>,
 ) -> Result<(), Error> {
     if owner(roster).is_some_and(|owner| granted.contains(&owner) || taken.contains(&owner)) {
-        caller.in_person("add or remove owners")?;
+        caller.in_person(t!(errors.change_owners))?;
         if !is_owner(roster, caller.member) {
             return Err(Error::OwnersOnly);
         }

@@ -71,7 +71,7 @@ pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let member = roster.member(id).ok_or(Error::NotFound("member"))?;
+    let member = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
     let joined = members::joined(&tx, caller.organization).await?;
     Ok(views::member(member, &roster, joined.get(&id).copied().unwrap_or_default()))
 }
@@ -104,9 +104,9 @@ async fn update_once(
     let bypassed = Approved::of_any(&tx, caller.organization, system.now()).await?;
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let before = roster.member(id).ok_or(Error::NotFound("member"))?;
+    let before = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
     if erasures::is_erased(&tx, id).await? {
-        return Err(Error::Conflict(format!("{} can't be changed", before.name)));
+        return Err(Error::Conflict(t!(directory.member_unchangeable, name = before.name)));
     }
     let after = changed(before, body, &roster)?;
     permitted(before, &after, &roster, caller)?;
@@ -116,7 +116,7 @@ async fn update_once(
     members::update(&tx, id, &after.name, after.active).await?;
     members::settle(&tx, before, &after).await?;
     for happening in told(before, &after, &roster) {
-        events::tell(&tx, system, caller, format!("member {}", after.name), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.member, name = after.name), happening).await?;
     }
     if before.active && !after.active {
         delegations::end_of_member(&tx, system, caller.organization, caller.actor(), id, &roster).await?;
@@ -138,7 +138,7 @@ pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: Member
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let before = roster.member(id).ok_or(Error::NotFound("member"))?;
+    let before = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
     let after = Member { active: false, ..before.clone() };
     impact::of(&tx, system, caller, &roster, &with(&after, &roster)).await
 }
@@ -180,7 +180,7 @@ fn permitted(before: &Member, after: &Member, roster: &Roster, caller: &Caller) 
 
     let owner = grants::owner(roster);
     if grants::is_last_owner(roster, before.id) && owner.is_some_and(|owner| !worth(after).contains(&owner)) {
-        let says = format!("{} is the last active owner. Make someone else an owner first", before.name);
+        let says = t!(directory.last_owner, name = before.name);
         return Err(Error::Conflict(says));
     }
     Ok(())
@@ -190,7 +190,7 @@ fn permitted(before: &Member, after: &Member, roster: &Roster, caller: &Caller) 
 fn told(before: &Member, after: &Member, roster: &Roster) -> Vec<Happening> {
     let mut changes = Vec::new();
     if before.name != after.name {
-        changes.push(format!("renamed {} to {}", before.name, after.name));
+        changes.push(t!(subjects.renamed, before = before.name, after = after.name));
     }
     changes.extend(moves(before, after, roster));
     let mut happenings = Vec::new();
@@ -211,9 +211,9 @@ pub(crate) fn moves(before: &Member, after: &Member, roster: &Roster) -> Vec<Str
     let team = |id: &TeamId| roster.team_name(*id).to_owned();
     let role = |id: &OrgRoleId| roster.role_name(*id).to_owned();
     let mut moves = Vec::new();
-    moves.extend(after.teams.difference(&before.teams).map(|id| format!("added {name} to {}", team(id))));
-    moves.extend(before.teams.difference(&after.teams).map(|id| format!("removed {name} from {}", team(id))));
-    moves.extend(after.roles.difference(&before.roles).map(|id| format!("gave {name} the role {}", role(id))));
-    moves.extend(before.roles.difference(&after.roles).map(|id| format!("took the role {} from {name}", role(id))));
+    moves.extend(after.teams.difference(&before.teams).map(|id| t!(directory.joined_team, name, team = team(id))));
+    moves.extend(before.teams.difference(&after.teams).map(|id| t!(directory.left_team, name, team = team(id))));
+    moves.extend(after.roles.difference(&before.roles).map(|id| t!(directory.gave_role, name, role = role(id))));
+    moves.extend(before.roles.difference(&after.roles).map(|id| t!(directory.took_role, role = role(id), name)));
     moves
 }

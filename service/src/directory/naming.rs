@@ -35,7 +35,7 @@ impl Naming<'_> {
         let Some(wanted) = self.aliases else { return present.to_vec() };
         let aliases = input::aliases(errors, "aliases", wanted, self.name);
         for alias in aliases.iter().filter(|alias| !present.contains(alias) && taken(alias)) {
-            errors.add("aliases", format!("`{alias}` is a name of another {}", self.place.scope()));
+            errors.add("aliases", t!(directory.alias_taken, alias, kind = self.place.scope()));
         }
         aliases
     }

@@ -36,7 +36,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, 
 pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<OrgRoleView, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    roster.role(id).map(|role| views::role(role, &roster)).ok_or(Error::NotFound("org role"))
+    roster.role(id).map(|role| views::role(role, &roster)).ok_or(Error::NotFound(t!(errors.org_role)))
 }
 
 /// Creates an org role.
@@ -64,17 +64,18 @@ async fn create_once(
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let role = roster.role(OrgRoleId(id)).ok_or(Error::NotFound("org role"))?;
+        let role = roster.role(OrgRoleId(id)).ok_or(Error::NotFound(t!(errors.org_role)))?;
         return Ok(views::role(role, &roster));
     }
     let role = checked(system.new_id(), false, body, &roster)?;
     held(&role.permissions, &roster, caller)?;
     teams::insert_role(&tx, caller.organization, &role).await?;
     let change = match keys(&role.permissions) {
-        keys if keys.is_empty() => "created the org role without permissions".to_owned(),
-        keys => format!("created the org role with {keys}"),
+        keys if keys.is_empty() => t!(directory.created_empty_role).to_owned(),
+        keys => t!(directory.created_role, permissions = keys),
     };
-    events::tell(&tx, system, caller, format!("org role {}", role.name), Happening::OrgRoleCreated { change }).await?;
+    events::tell(&tx, system, caller, t!(subjects.org_role, name = role.name), Happening::OrgRoleCreated { change })
+        .await?;
     remember(&tx, caller, key, role.id.0, system.now()).await?;
     tx.commit().await?;
     Ok(views::role(&role, &roster))
@@ -108,33 +109,33 @@ async fn update_once(
     let bypassed = Approved::of_any(&tx, caller.organization, system.now()).await?;
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let before = roster.role(id).ok_or(Error::NotFound("org role"))?;
+    let before = roster.role(id).ok_or(Error::NotFound(t!(errors.org_role)))?;
     let after = checked(id, before.built_in, body, &roster)?;
     if before.built_in && after.name != before.name {
-        return Err(Error::Conflict(format!("{} is a built-in role. You can't rename it", before.name)));
+        return Err(Error::Conflict(t!(directory.rename_built_in, role = before.name)));
     }
     if before.built_in && before.name == OWNER && after.permissions != before.permissions {
-        return Err(Error::Conflict("owners always have every permission".to_owned()));
+        return Err(Error::Conflict(t!(directory.owner_permissions).to_owned()));
     }
     let added = &after.permissions - &before.permissions;
     held(&added, &roster, caller)?;
     let removed = &before.permissions - &after.permissions;
     let mut changes = Vec::new();
     if before.name != after.name {
-        changes.push(format!("renamed the org role {} to {}", before.name, after.name));
+        changes.push(t!(directory.renamed_role, before = before.name, after = after.name));
     }
     if !added.is_empty() {
-        changes.push(format!("gave {} {}", after.name, keys(&added)));
+        changes.push(t!(directory.gave_permissions, role = after.name, permissions = keys(&added)));
     }
     if !removed.is_empty() {
-        changes.push(format!("took {} from {}", keys(&removed), after.name));
+        changes.push(t!(directory.took_permissions, permissions = keys(&removed), role = after.name));
     }
     let changed = impact::with_role(&roster, &after);
     impact::confirmed(&tx, system, caller, (&roster, &changed), confirmed).await?;
     teams::update_role(&tx, &after).await?;
     if !changes.is_empty() {
         let happening = Happening::OrgRoleChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, format!("org role {}", after.name), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.org_role, name = after.name), happening).await?;
     }
     bypassed.end_lost(&tx, system, caller.actor()).await?;
     tx.commit().await?;
@@ -150,22 +151,16 @@ pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(
     tx.authorize(caller, Permission::OrganizationManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let role = roster.role(id).ok_or(Error::NotFound("org role"))?;
+    let role = roster.role(id).ok_or(Error::NotFound(t!(errors.org_role)))?;
     if role.built_in {
-        return Err(Error::Conflict(format!("{} is a built-in role. You can't delete it", role.name)));
+        return Err(Error::Conflict(t!(directory.delete_built_in, role = role.name)));
     }
-    match views::role(role, &roster).holders {
-        0 => {}
-        1 => return Err(Error::Conflict(format!("1 member has the role {}. Remove it from them first", role.name))),
-        many => {
-            return Err(Error::Conflict(format!(
-                "{many} members have the role {}. Remove it from them first",
-                role.name
-            )));
-        }
+    let count = views::role(role, &roster).holders;
+    if count > 0 {
+        return Err(Error::Conflict(t!(directory.role_in_use, role = role.name, count)));
     }
     teams::delete_role(&tx, id).await?;
-    events::tell(&tx, system, caller, format!("org role {}", role.name), Happening::OrgRoleDeleted).await?;
+    events::tell(&tx, system, caller, t!(subjects.org_role, name = role.name), Happening::OrgRoleDeleted).await?;
     tx.commit().await
 }
 
@@ -175,10 +170,11 @@ fn checked(id: OrgRoleId, built_in: bool, body: OrgRoleBody, roster: &Roster) ->
     // Roles that have the same name already can still be changed.
     let kept = roster.role(id).is_some_and(|before| before.name == name);
     if !kept && roster.roles().any(|other| other.id != id && names::same(&other.name, &name)) {
-        errors.add("name", "is the name of another org role");
+        errors.add("name", t!(directory.role_name_taken));
     }
     let parse = |text: &str| text.parse().ok();
-    let permissions = input::find_all(&mut errors, "permissions", &body.permissions, parse, "isn't a permission");
+    let permissions =
+        input::find_all(&mut errors, "permissions", &body.permissions, parse, t!(directory.not_a_permission));
     Ok(errors.or(OrgRole { id, name, permissions, built_in })?)
 }
 

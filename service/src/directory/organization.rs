@@ -52,7 +52,7 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
     let changes = told(&before, &after);
     if !changes.is_empty() {
         let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, format!("organization {name}"), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.organization, name), happening).await?;
     }
     tx.commit().await?;
     Ok(after)
@@ -61,7 +61,7 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
 /// A time to live: 1 hour to 365 days.
 fn hours(errors: &mut FieldErrors, field: &str, hours: i64) -> TimeDelta {
     if !(1..=365 * 24).contains(&hours) {
-        errors.add(field, "must be 1 to 8760 hours");
+        errors.add(field, t!(directory.hours_range));
         return TimeDelta::hours(1);
     }
     TimeDelta::hours(hours)
@@ -70,25 +70,30 @@ fn hours(errors: &mut FieldErrors, field: &str, hours: i64) -> TimeDelta {
 fn told(before: &OrganizationView, after: &OrganizationView) -> Vec<String> {
     let mut changes = Vec::new();
     if before.name != after.name {
-        changes.push(format!("renamed the organization {} to {}", before.name, after.name));
+        changes.push(t!(directory.renamed_organization, before = before.name, after = after.name));
     }
     if before.timezone != after.timezone {
-        changes.push(format!("changed the time zone from {} to {}", before.timezone, after.timezone));
+        changes.push(t!(directory.changed_time_zone, before = before.timezone, after = after.timezone));
     }
-    let mut duration = |what: &str, before: i64, after: i64| {
-        if before != after {
-            changes.push(format!("changed the time that {what} from {before} to {after} hours"));
-        }
-    };
-    duration("requests wait for approval", before.request_ttl_hours, after.request_ttl_hours);
-    duration("approved requests wait for their claim", before.approval_ttl_hours, after.approval_ttl_hours);
+    if before.request_ttl_hours != after.request_ttl_hours {
+        let (before, after) = (before.request_ttl_hours, after.request_ttl_hours);
+        changes.push(t!(directory.changed_request_time, before, after));
+    }
+    if before.approval_ttl_hours != after.approval_ttl_hours {
+        let (before, after) = (before.approval_ttl_hours, after.approval_ttl_hours);
+        changes.push(t!(directory.changed_approval_time, before, after));
+    }
     if before.superseding != after.superseding {
         let (before, after) = (before.superseding.word(), after.superseding.word());
-        changes.push(format!("changed what newer requests do to older ones from {before} to {after}"));
+        changes.push(t!(directory.changed_superseding, before, after));
     }
     if before.require_second_factor != after.require_second_factor {
-        let does = if after.require_second_factor { "required" } else { "no longer required" };
-        changes.push(format!("{does} a second factor of members"));
+        let change = if after.require_second_factor {
+            t!(directory.required_second_factor)
+        } else {
+            t!(directory.dropped_second_factor)
+        };
+        changes.push(change.to_owned());
     }
     changes
 }

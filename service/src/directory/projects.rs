@@ -31,7 +31,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, 
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    directory.project(id).map(|project| views::project(project, &directory)).ok_or(Error::NotFound("project"))
+    directory.project(id).map(|project| views::project(project, &directory)).ok_or(Error::NotFound(t!(errors.project)))
 }
 
 /// Creates a project without environments.
@@ -59,7 +59,7 @@ async fn create_once(
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let project = directory.project(ProjectId(id)).ok_or(Error::NotFound("project"))?;
+        let project = directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
         return Ok(views::project(project, &directory));
     }
     let (project, aliases) = checked(system.new_id(), &body, &directory)?;
@@ -84,7 +84,7 @@ pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: Proje
     tx.authorize(caller, Permission::ResourcesManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
-    let before = directory.project(id).ok_or(Error::NotFound("project"))?;
+    let before = directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
     let (after, aliases) = checked(id, &body, &directory)?;
     let place = Place::Project(id);
     let changed = directory.clone().with_project(after.clone()).with_aliases(place, aliases);
@@ -109,7 +109,7 @@ fn checked(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<(
         field: "slug",
         name: &slug,
         before: directory.project(id).map(|project| project.slug.as_str()),
-        taken: "is the slug of another project",
+        taken: t!(directory.project_slug_taken),
         aliases: body.aliases.as_deref(),
     };
     let others = directory.projects().map(|project| Place::Project(project.id));

@@ -32,7 +32,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
 pub async fn show(system: &System, caller: &Caller, id: TeamId) -> Result<TeamView, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    roster.team(id).map(|team| view(team, &roster)).ok_or(Error::NotFound("team"))
+    roster.team(id).map(|team| view(team, &roster)).ok_or(Error::NotFound(t!(errors.team)))
 }
 
 /// Creates a team.
@@ -59,7 +59,7 @@ async fn create_once(
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let team = roster.team(TeamId(id)).ok_or(Error::NotFound("team"))?;
+        let team = roster.team(TeamId(id)).ok_or(Error::NotFound(t!(errors.team)))?;
         return Ok(view(team, &roster));
     }
     let (team, wanted) = add(&tx, system, caller, body, &roster).await?;
@@ -111,10 +111,11 @@ async fn add(
     let (team, wanted) = checked(id, body, roster)?;
     teams::insert(tx, caller.organization, &team).await?;
     members::join(tx, id, wanted.iter().copied()).await?;
-    events::tell(tx, system, caller, format!("team {}", team.name), Happening::TeamCreated).await?;
+    events::tell(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamCreated).await?;
     if !wanted.is_empty() {
-        let change = format!("added {} to {}", names(wanted.iter(), roster), team.name);
-        events::tell(tx, system, caller, format!("team {}", team.name), Happening::TeamChanged { change }).await?;
+        let change = t!(directory.added_to_team, names = names(wanted.iter(), roster), team = team.name);
+        events::tell(tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamChanged { change })
+            .await?;
     }
     Ok((team, wanted))
 }
@@ -135,7 +136,7 @@ pub async fn update(
     tx.authorize(caller, Permission::MembersManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let before = roster.team(id).ok_or(Error::NotFound("team"))?;
+    let before = roster.team(id).ok_or(Error::NotFound(t!(errors.team)))?;
     let (after, wanted) = checked(id, body, &roster)?;
     let present = of_team(id, &roster);
     let joining: Vec<_> = wanted.difference(&present).copied().collect();
@@ -143,13 +144,13 @@ pub async fn update(
     Managed::of(&tx, system, caller.organization).await?.allows_in_team(id, joining.iter().chain(&leaving), &roster)?;
     let mut changes = Vec::new();
     if before.name != after.name {
-        changes.push(format!("renamed the team {} to {}", before.name, after.name));
+        changes.push(t!(directory.renamed_team, before = before.name, after = after.name));
     }
     if !joining.is_empty() {
-        changes.push(format!("added {} to {}", names(&joining, &roster), after.name));
+        changes.push(t!(directory.added_to_team, names = names(&joining, &roster), team = after.name));
     }
     if !leaving.is_empty() {
-        changes.push(format!("removed {} from {}", names(&leaving, &roster), after.name));
+        changes.push(t!(directory.removed_from_team, names = names(&leaving, &roster), team = after.name));
     }
     impact::confirmed(&tx, system, caller, (&roster, &with(id, &wanted, &roster)), confirmed).await?;
     teams::rename(&tx, id, &after.name).await?;
@@ -157,7 +158,7 @@ pub async fn update(
     members::leave(&tx, id, leaving).await?;
     if !changes.is_empty() {
         let happening = Happening::TeamChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, format!("team {}", after.name), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.team, name = after.name), happening).await?;
     }
     tx.commit().await?;
     Ok(views::team(id, &after.name, wanted, &roster))
@@ -172,11 +173,11 @@ pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Opt
     tx.authorize(caller, Permission::MembersManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let team = roster.team(id).ok_or(Error::NotFound("team"))?;
+    let team = roster.team(id).ok_or(Error::NotFound(t!(errors.team)))?;
     let emptied = with(id, &BTreeSet::new(), &roster);
     impact::confirmed(&tx, system, caller, (&roster, &emptied), confirmed).await?;
     teams::delete(&tx, id).await?;
-    events::tell(&tx, system, caller, format!("team {}", team.name), Happening::TeamDeleted).await?;
+    events::tell(&tx, system, caller, t!(subjects.team, name = team.name), Happening::TeamDeleted).await?;
     tx.commit().await
 }
 
@@ -186,7 +187,7 @@ fn checked(id: TeamId, body: TeamBody, roster: &Roster) -> Result<(Team, BTreeSe
     // Teams that have the same name already can still be changed.
     let kept = roster.team(id).is_some_and(|before| before.name == name);
     if !kept && roster.teams().any(|other| other.id != id && governance::names::same(&other.name, &name)) {
-        errors.add("name", "is the name of another team");
+        errors.add("name", t!(directory.team_name_taken));
     }
     let members = input::named(&mut errors, "members", &body.members, |text| {
         roster.find_member(text).map(|member| member.id).ok_or_else(|| roster.no_member(text))

@@ -16,7 +16,7 @@ use governance::{Refusal, Timestamp};
 pub async fn report(system: &System, secret: &str, body: &CallbackBody) -> Result<CallbackTaken, Error> {
     let detail = storable(body.detail.trim(), Keep::BothEnds);
     let hash = crate::secret::fingerprint(secret);
-    let unknown = || Error::NotFound("callback");
+    let unknown = || Error::NotFound(t!(errors.callback));
     let found = executions::by_callback(&system.store.read().await?, &hash).await?.ok_or_else(unknown)?;
     let now: Timestamp = system.now();
     let tx = system.store.write().await?;

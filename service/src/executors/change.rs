@@ -29,19 +29,22 @@ pub async fn change(
     let mut changes = Vec::new();
     if executor.url != wanted.endpoint.as_str() {
         // The path may hold a secret, and the log is kept for ever.
-        changes.push(format!("changed its address to one at {}", wanted.endpoint.host()));
+        changes.push(t!(webhooks.changed_address, host = wanted.endpoint.host()));
     }
     if executor.actions != wanted.actions {
         let actions = wanted.actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", ");
-        let what = if actions.is_empty() { "all approved requests".to_owned() } else { actions };
-        changes.push(format!("set it to run {what}"));
+        changes.push(if actions.is_empty() {
+            t!(webhooks.runs_all).to_owned()
+        } else {
+            t!(webhooks.runs_actions, actions)
+        });
     }
     if executor.limit_minutes != wanted.limit_minutes {
         let limit = length_in_words(TimeDelta::minutes(wanted.limit_minutes.into()));
-        changes.push(format!("changed its time limit to {limit}"));
+        changes.push(t!(webhooks.changed_limit, limit));
     }
     if executor.enabled != wanted.enabled {
-        changes.push(if wanted.enabled { "enabled it" } else { "disabled it" }.to_owned());
+        changes.push(if wanted.enabled { t!(webhooks.turned_on) } else { t!(webhooks.turned_off) }.to_owned());
     }
     executor.url = wanted.endpoint.to_string();
     executor.actions = wanted.actions;

@@ -34,10 +34,7 @@ async fn create_once(
 ) -> Result<ExecutorCreated, Error> {
     let (tx, directory) = writing(system, caller).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let says = format!(
-            "this Idempotency-Key already created the executor {id}. Its secret was shown only once. If it's lost, \
-             rotate the executor's secret"
-        );
+        let says = t!(webhooks.executor_already_created, id);
         return Err(Error::Conflict(says));
     }
     let executor = checked(&tx, system, caller, body, &directory).await?;
@@ -66,10 +63,10 @@ async fn checked(
     let others = store::list(tx, caller.organization).await?;
     match place {
         Some(place @ Place::Project(_)) if others.iter().any(|other| other.place == place) => {
-            errors.add("project", "already has an executor");
+            errors.add("project", t!(webhooks.has_executor));
         }
         Some(place) if others.iter().any(|other| other.place == place) => {
-            errors.add("cluster", "already has an executor");
+            errors.add("cluster", t!(webhooks.has_executor));
         }
         _ => {}
     }

@@ -43,7 +43,7 @@ async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.write().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     if system.mail_from().is_none() {
-        return Err(Error::Conflict("no mail server is configured".to_owned()));
+        return Err(Error::Conflict(t!(accounts.no_mail_server).to_owned()));
     }
     Ok(tx)
 }
@@ -81,7 +81,7 @@ pub async fn overview(system: &System, caller: &Caller) -> Result<Overview, Erro
 /// # Errors
 /// [`Error::TokenForbidden`], [`Error::Conflict`] where no mail server is configured, a missing permission.
 pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
-    caller.in_person("get emails")?;
+    caller.in_person(t!(errors.get_emails))?;
     let tx = writing(system, caller).await?;
     mails::enqueue_test(&tx, caller.organization, caller.member, system.now()).await?;
     tx.commit().await
@@ -96,7 +96,7 @@ pub async fn retry(system: &System, caller: &Caller, one: Option<Uuid>) -> Resul
     let tx = writing(system, caller).await?;
     let retried = mails::retry(&tx, caller.organization, one, system.now()).await?;
     if one.is_some() && retried == 0 {
-        return Err(Error::NotFound("mail"));
+        return Err(Error::NotFound(t!(errors.mail)));
     }
     tx.commit().await?;
     Ok(retried)

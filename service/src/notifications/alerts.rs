@@ -39,10 +39,10 @@ pub async fn list_alerts(
 pub async fn read_alerts(system: &System, caller: &Caller, body: &AlertsReadBody) -> Result<Unread, Error> {
     own(caller)?;
     let which = match (&body.events[..], body.until) {
-        ([], None) => return Err(Error::field("events", "choose some, or set `until`")),
-        ([_, ..], Some(_)) => return Err(Error::field("events", "can't be combined with `until`")),
+        ([], None) => return Err(Error::field("events", t!(requests.choose_events_or_until))),
+        ([_, ..], Some(_)) => return Err(Error::field("events", t!(requests.not_with_until))),
         (events, _) if events.len() > MOST => {
-            return Err(Error::field("events", format!("must be at most {MOST}")));
+            return Err(Error::field("events", t!(errors.at_most, most = MOST)));
         }
         ([], Some(until)) => Which::Until(until),
         (events, None) => Which::Events(events),

@@ -18,5 +18,5 @@ use crate::{Caller, Error};
 
 /// Refuses tokens.
 fn own(caller: &Caller) -> Result<(), Error> {
-    caller.in_person("have notifications")
+    caller.in_person(t!(errors.have_notifications))
 }

@@ -17,10 +17,10 @@ const MOST: usize = 500;
 pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Result<Unread, Error> {
     own(caller)?;
     match (body.all, body.ids.as_slice()) {
-        (false, []) => return Err(Error::field("ids", "choose some, or set `all`")),
-        (true, [_, ..]) => return Err(Error::field("ids", "can't be combined with `all`")),
-        (false, ids) if ids.len() > MOST => return Err(Error::field("ids", format!("must be at most {MOST}"))),
-        (false, _) if body.until.is_some() => return Err(Error::field("until", "can only be used with `all`")),
+        (false, []) => return Err(Error::field("ids", t!(requests.choose_ids_or_all))),
+        (true, [_, ..]) => return Err(Error::field("ids", t!(requests.not_with_all))),
+        (false, ids) if ids.len() > MOST => return Err(Error::field("ids", t!(errors.at_most, most = MOST))),
+        (false, _) if body.until.is_some() => return Err(Error::field("until", t!(requests.only_with_all))),
         _ => {}
     }
     let tx = writing(system, caller).await?;

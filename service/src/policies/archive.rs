@@ -17,7 +17,7 @@ pub async fn archive(system: &System, caller: &Caller, id: TemplateId, reason: &
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;
     if policies::find(&read, caller.organization, id).await?.archived_at.is_some() {
-        return Err(Error::Conflict("this policy is already archived".to_owned()));
+        return Err(Error::Conflict(t!(policies.already_archived).to_owned()));
     }
     drop(read);
     let done = change(system, caller, reason.into(), None, |_| Ok(Change::Archive { policy: id }.into())).await?;

@@ -42,7 +42,7 @@ pub(crate) async fn change(
     organizations::lock(&tx, caller.organization).await?;
     if recall(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
         // It committed while this call waited for the lock; `once` lets the verb recall it.
-        return Err(Error::Conflict("another call with this Idempotency-Key was faster".to_owned()));
+        return Err(Error::Conflict(t!(errors.key_was_faster).to_owned()));
     }
     let facts = facts::load(&tx, caller.organization).await?;
     let set = prepare(&facts)?;

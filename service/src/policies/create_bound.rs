@@ -50,7 +50,7 @@ async fn create_once(
     tx.authorize(caller, Permission::PoliciesManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     if recall(&tx, caller, key).await?.is_some() {
-        return Err(Error::Conflict("this form created the policy already".to_owned()));
+        return Err(Error::Conflict(t!(policies.already_created).to_owned()));
     }
     teams::create_missing(&tx, system, caller, &new.new_teams).await?;
     let id: TemplateId = system.new_id();

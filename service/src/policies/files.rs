@@ -124,7 +124,7 @@ async fn apply_once(
 fn expected(base: Option<Digest>, facts: &Facts) -> Result<(), Error> {
     match base {
         Some(base) if base != PolicyFile::of(facts).digest() => {
-            Err(Error::Conflict("policies or bindings have changed since this plan. Make a new plan".to_owned()))
+            Err(Error::Conflict(t!(policies.plan_outdated).to_owned()))
         }
         _ => Ok(()),
     }
@@ -140,6 +140,5 @@ fn archives_nothing(set: &ChangeSet, facts: &Facts) -> Result<(), Error> {
     if names.is_empty() {
         return Ok(());
     }
-    let says = "would be archived, because the file doesn't have them. To archive them, use prune";
-    Err(Error::Conflict(format!("{} {says}", names.join(", "))))
+    Err(Error::Conflict(t!(policies.would_be_archived, names = names.join(", "))))
 }

@@ -57,17 +57,17 @@ fn in_words(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
     let directory = &facts.directory;
     let bound = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);
     Some(match change {
-        Change::Create { policy, .. } => (*policy, "Create".to_owned()),
-        Change::Save { policy, base, .. } => (*policy, format!("Save version {}", base + 1)),
-        Change::Archive { policy } => (*policy, "Archive".to_owned()),
-        Change::Bind { policy, place, .. } => (*policy, format!("Bind to {}", place.name(directory))),
+        Change::Create { policy, .. } => (*policy, t!(policies.pending_create).to_owned()),
+        Change::Save { policy, base, .. } => (*policy, t!(policies.pending_save, version = base + 1)),
+        Change::Archive { policy } => (*policy, t!(policies.pending_archive).to_owned()),
+        Change::Bind { policy, place, .. } => (*policy, t!(policies.pending_bind, target = place.name(directory))),
         Change::SetMode { binding, mode } => {
             let binding = bound(*binding)?;
-            (binding.policy, format!("Set to {} at {}", mode.word(), binding.place.name(directory)))
+            (binding.policy, t!(policies.pending_mode, mode = mode.word(), target = binding.place.name(directory)))
         }
         Change::Unbind { binding } => {
             let binding = bound(*binding)?;
-            (binding.policy, format!("Unbind from {}", binding.place.name(directory)))
+            (binding.policy, t!(policies.pending_unbind, target = binding.place.name(directory)))
         }
         Change::CreateAction { .. }
         | Change::ChangeAction { .. }

@@ -63,8 +63,8 @@ async fn meant(tx: &Tx, text: Option<&str>) -> Result<OrganizationId, Error> {
         return Ok(one.id);
     }
     if all.is_empty() {
-        return Err(Error::NotFound("organization"));
+        return Err(Error::NotFound(t!(errors.organization)));
     }
     let slugs: Vec<&str> = all.iter().map(|one| one.slug.as_str()).collect();
-    Err(Error::Conflict(format!("name one organization with --organization: {}", slugs.join(", "))))
+    Err(Error::Conflict(t!(policies.name_organization, organizations = slugs.join(", "))))
 }

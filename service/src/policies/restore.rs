@@ -28,7 +28,7 @@ pub async fn restore(
     let stored = policies::find(&read, caller.organization, id).await?;
     let template = policies::version(&read, id, number).await?.template;
     if stored.archived_at.is_some() {
-        return Err(Error::Conflict("this policy is archived".to_owned()));
+        return Err(Error::Conflict(t!(policies.archived).to_owned()));
     }
     drop(read);
     let base = stored.current.version;

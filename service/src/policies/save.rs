@@ -48,7 +48,7 @@ pub async fn save_and_bind(
     read.authorize(caller, Permission::PoliciesManage).await?;
     let stored = policies::find(&read, caller.organization, id).await?;
     if stored.archived_at.is_some() {
-        return Err(Error::Conflict("this policy is archived".to_owned()));
+        return Err(Error::Conflict(t!(policies.archived).to_owned()));
     }
     drop(read);
     let base = body.base_version.unwrap_or(stored.current.version);

@@ -4,7 +4,6 @@ use crate::Error;
 use crate::store::policies::{Stored, Version};
 use governance::evaluation::{Outlook, outlook};
 use governance::policy::approvers::eligible;
-use governance::policy::quorum::count_of;
 use governance::policy::words::{changes, words};
 use governance::policy::{Policy, PolicyBody, Template};
 use governance::wire::Ref;
@@ -70,19 +69,19 @@ pub(crate) fn binding_view(binding: &Binding, policy: &str, facts: &Facts) -> Bi
 
 /// Who may approve, in words.
 pub(super) fn approvers(policy: &Policy, facts: &Facts) -> String {
-    let count = count_of(eligible(policy, None, &facts.roster).count(), "member");
+    let count = eligible(policy, None, &facts.roster).count();
     match &policy.template {
-        Template { approvers: None, .. } => format!("Everyone who can review requests ({count})"),
+        Template { approvers: None, .. } => t!(policies.approvers_everyone, count),
         Template { approvers: Some(named), .. } => {
             let roster = &facts.roster;
             let teams = named.teams.iter().map(|id| roster.team_name(*id).to_owned());
-            let roles = named.org_roles.iter().map(|id| format!("everyone with the role {}", roster.role_name(*id)));
+            let roles = named.org_roles.iter().map(|id| t!(policies.approvers_with_role, role = roster.role_name(*id)));
             let users = named.users.iter().map(|id| roster.member_name(*id).to_owned());
             let names: Vec<String> = teams.chain(roles).chain(users).collect();
             if names.is_empty() {
-                format!("Only required approvers ({count})")
+                t!(policies.approvers_required_only, count)
             } else {
-                format!("{} ({count})", names.join(", "))
+                t!(policies.approvers_named, names = names.join(", "), count)
             }
         }
     }

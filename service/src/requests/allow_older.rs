@@ -15,7 +15,7 @@ pub async fn allow_older(system: &System, caller: &Caller, id: RequestId) -> Res
     caller.scope(TokenScope::RequestsClaim)?;
     act(system, caller, id, |request, facts| {
         let allowed = request.allow_older(facts, caller.actor(), system.now())?;
-        allowed.ok_or_else(|| Error::Conflict("no newer request blocks this one".to_owned()))
+        allowed.ok_or_else(|| Error::Conflict(t!(requests.not_superseded).to_owned()))
     })
     .await
 }

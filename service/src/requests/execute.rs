@@ -84,72 +84,71 @@ impl Execution<'_> {
         let environment = request.target.environment.and_then(|id| self.facts.directory.environment(id));
         match (request.action, environment) {
             (Action::EnvironmentFreeze, Some(Environment { freeze: Some(_), .. })) => {
-                Ok(Err("The environment is already frozen.".to_owned()))
+                Ok(Err(t!(requests.result_already_frozen).to_owned()))
             }
             (Action::EnvironmentUnfreeze, Some(Environment { freeze: None, .. })) => {
-                Ok(Err("The environment is no longer frozen.".to_owned()))
+                Ok(Err(t!(requests.result_unfrozen).to_owned()))
             }
             (Action::EnvironmentFreeze, Some(environment)) => {
                 // Never before what was opened already, whatever the clock shows: a bypass tells of freezes since.
                 let at = self.facts.sessions.instant(self.system.now());
                 effects::freeze(tx, environment.id, request.requester, &request.reason, at).await?;
                 let happening = Happening::EnvironmentFrozen { reason: request.reason.clone() };
-                self.record_event(format!("environment {}", request.target_name), happening).await?;
-                Ok(Ok("The environment is frozen.".to_owned()))
+                self.record_event(t!(subjects.environment, name = request.target_name), happening).await?;
+                Ok(Ok(t!(requests.result_frozen).to_owned()))
             }
             (Action::EnvironmentUnfreeze, Some(environment)) => {
                 effects::unfreeze(tx, environment.id).await?;
-                self.record_event(format!("environment {}", request.target_name), Happening::EnvironmentUnfrozen)
+                self.record_event(t!(subjects.environment, name = request.target_name), Happening::EnvironmentUnfrozen)
                     .await?;
-                Ok(Ok("The environment is no longer frozen.".to_owned()))
+                Ok(Ok(t!(requests.result_unfrozen).to_owned()))
             }
             (Action::EnvironmentPolicyUpdate, _) => self.change_policies().await,
             (Action::ProjectDelete, _) => self.delete_project().await,
             (Action::BreakGlassInitiate, _) => {
                 break_glass::begin(tx, self.system, self.organization, request, self.facts).await
             }
-            _ => Ok(Err("Countersign can't run this action.".to_owned())),
+            _ => Ok(Err(t!(requests.result_cannot_run).to_owned())),
         }
     }
 
     async fn delete_project(&self) -> Result<Effect, Error> {
         let directory = &self.facts.directory;
         let Some(project) = self.request.target.project.and_then(|id| directory.project(id)) else {
-            return Ok(Err("The project no longer exists.".to_owned()));
+            return Ok(Err(t!(requests.result_project_gone).to_owned()));
         };
         if let Some(frozen) = frozen_environment(self.facts, project.id) {
-            return Ok(Err(format!("{frozen} is frozen.")));
+            return Ok(Err(t!(requests.result_project_frozen, environment = frozen)));
         }
         let environments = directory.environments().filter(|environment| environment.project == project.id);
         let bound: Vec<_> = environments.map(|environment| environment.id.0).chain([project.id.0]).collect();
         policies::unbind_all(self.tx, bound).await?;
         if effects::delete_project(self.tx, project.id, self.system.now()).await? {
-            self.record_event(format!("executor of project {}", project.slug), Happening::ExecutorDeleted).await?;
+            self.record_event(t!(subjects.project_executor, project = project.slug), Happening::ExecutorDeleted)
+                .await?;
         }
-        self.record_event(format!("project {}", project.slug), Happening::ProjectDeleted).await?;
-        Ok(Ok("The project is deleted.".to_owned()))
+        self.record_event(t!(subjects.project, name = project.slug), Happening::ProjectDeleted).await?;
+        Ok(Ok(t!(requests.result_project_deleted).to_owned()))
     }
 
     /// Makes the changes that were approved, if they are still possible and touch no environment
     /// but those whose policies approved them.
     async fn change_policies(&self) -> Result<Effect, Error> {
         let Some(Payload::Json { json, .. }) = requests::payload(self.tx, self.request.id).await? else {
-            return Ok(Err("The request has no policy change.".to_owned()));
+            return Ok(Err(t!(requests.result_no_change).to_owned()));
         };
         let Ok(set) = json.read::<ChangeSet>() else {
-            return Ok(Err("The request has an outdated format. Request the change again.".to_owned()));
+            return Ok(Err(t!(requests.result_outdated).to_owned()));
         };
         let facts = self.facts;
         let approved = |target: &Target| self.request.touches.contains(target) || self.request.target == *target;
         if let Some(other) = set.touches(facts).into_iter().find(|target| !approved(target)) {
             let place = facts.directory.name(&other);
-            return Ok(Err(format!(
-                "This would also change the policies of {place}, which wasn't part of the approval."
-            )));
+            return Ok(Err(t!(requests.result_beyond_approval, target = place)));
         }
         let applied = match set.applied(facts) {
             Ok(applied) => applied,
-            Err(obstacle) => return Ok(Err(format!("No longer possible: {}.", obstacle.says()))),
+            Err(obstacle) => return Ok(Err(t!(requests.result_impossible, reason = obstacle.says()))),
         };
         let by = ChangeAuthor {
             organization: self.organization,
@@ -159,7 +158,7 @@ impl Execution<'_> {
             at: self.system.now(),
         };
         write_changes(self.tx, &by, &applied).await?;
-        Ok(Ok("The policies are changed.".to_owned()))
+        Ok(Ok(t!(requests.result_policies_changed).to_owned()))
     }
 
     /// Tells of the effect, as done by the requester through the request.

@@ -38,10 +38,14 @@ async fn on_environment(
     reason: &str,
 ) -> Result<Gated, Error> {
     gated(system, caller, action, reason, |facts| {
-        let environment = facts.directory.environment(id).ok_or(Error::NotFound("environment"))?;
+        let environment = facts.directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
         if environment.freeze.is_some() == (action == Action::EnvironmentFreeze) {
-            let is = if environment.freeze.is_some() { "already frozen" } else { "not frozen" };
-            return Err(Error::Conflict(format!("{} is {is}", environment.name)));
+            let says = if environment.freeze.is_some() {
+                t!(directory.already_frozen, environment = environment.name)
+            } else {
+                t!(directory.not_frozen, environment = environment.name)
+            };
+            return Err(Error::Conflict(says));
         }
         Ok(Target::of(environment))
     })
@@ -55,9 +59,9 @@ async fn on_environment(
 /// permission, violations.
 pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, reason: &str) -> Result<Gated, Error> {
     gated(system, caller, Action::ProjectDelete, reason, |facts| {
-        let project = facts.directory.project(id).ok_or(Error::NotFound("project"))?;
+        let project = facts.directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
         if let Some(frozen) = frozen_environment(facts, project.id) {
-            return Err(Error::Conflict(format!("{frozen} is frozen. Unfreeze it first")));
+            return Err(Error::Conflict(t!(directory.frozen, environment = frozen)));
         }
         Ok(Target { project: Some(project.id), environment: None, cluster: None })
     })

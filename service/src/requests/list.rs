@@ -74,7 +74,7 @@ pub(super) async fn find(
 fn place(seek: &Seek, order: Order) -> Result<Option<Cursor>, Error> {
     let place = seek.place::<Cursor>()?;
     if place.is_some_and(|place| place.order() != order) {
-        return Err(Error::field("after", "belongs to a page in another order"));
+        return Err(Error::field("after", t!(errors.page_of_other_order)));
     }
     Ok(place)
 }

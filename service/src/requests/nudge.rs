@@ -14,7 +14,7 @@ use governance::wire::requests::RequestView;
 /// Request not found, a missing permission, [`governance::Refusal::Closed`], and that it is not stale,
 /// was nudged lately, or that nobody can finish it. Tokens do not nudge.
 pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
-    caller.in_person("nudge people")?;
+    caller.in_person(t!(errors.nudge))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let request = requests::read(&tx, caller.organization, id, system.now()).await?;

@@ -140,17 +140,17 @@ async fn check(
     keep(reason.as_ref().map(|_| ()).map_err(Clone::clone));
     keep(payload.as_ref().map(|_| ()).map_err(Clone::clone));
     if action == Ok(Action::BreakGlassInitiate) {
-        keep(Err(FieldErrors::one("action", "can't be requested directly. Start a break-glass session instead")));
+        keep(Err(FieldErrors::one("action", t!(requests.break_glass_not_direct))));
     }
     if action == Ok(Action::EnvironmentPolicyUpdate) {
         // Its payload is what Countersign executes, so it is made by binding, never by hand.
-        keep(Err(FieldErrors::one("action", "can't be requested directly. Change a policy or a binding instead")));
+        keep(Err(FieldErrors::one("action", t!(requests.policy_change_not_direct))));
     }
     let resubmission_of = match body.resubmission_of {
         Some(id) => match requests::read(tx, caller.organization, id, system.now()).await {
             Ok(earlier) => Some((id, earlier.number)),
             Err(Error::Refused(_)) => {
-                keep(Err(FieldErrors::one("resubmissionOf", "request not found")));
+                keep(Err(FieldErrors::one("resubmissionOf", t!(requests.not_found))));
                 None
             }
             Err(error) => return Err(error),

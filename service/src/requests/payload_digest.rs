@@ -39,8 +39,7 @@ impl Presented {
     pub(super) fn advise(&self, mut refusal: Refusal) -> Refusal {
         if let (true, Refusal::Violations(violations)) = (self.rounded, &mut refusal) {
             for violation in violations.iter_mut().filter(|violation| violation.code == "payload-mismatch") {
-                violation.message =
-                    "the digest rounds large numbers in the payload. Update the countersign command".to_owned();
+                violation.message = t!(requests.digest_rounds_numbers).to_owned();
             }
         }
         refusal

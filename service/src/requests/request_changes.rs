@@ -16,10 +16,10 @@ pub async fn request_changes(
     text: &str,
     key: Option<&Idempotency>,
 ) -> Result<RequestView, Error> {
-    caller.in_person("comment")?;
+    caller.in_person(t!(errors.comment))?;
     let text = check_text("comment", text)?;
     if text.is_empty() {
-        return Err(Error::field("comment", "is required"));
+        return Err(Error::field("comment", t!(errors.required)));
     }
     add(system, caller, id, key, |request, facts| {
         Ok(request.request_changes(facts, caller.member, &text, system.now())?)

@@ -32,7 +32,7 @@ pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<R
     };
     let Some(mut execution) = locked.filter(stuck) else {
         let nobody = found.is_none() || loaded.request.action.executor() != Executor::Caller;
-        let says = if nobody { "no executor runs this request" } else { "this request doesn't need another attempt" };
+        let says = if nobody { t!(requests.no_executor) } else { t!(requests.no_attempt_needed) };
         return Err(Error::Conflict(says.to_owned()));
     };
     execution.set_course(Course::waiting(execution.course().limit));

@@ -15,7 +15,7 @@ use governance::wire::requests::{RequestView, ReviewBody, check_text};
 /// [`governance::Refusal::Superseded`] for an approval that does not name the newer request;
 /// [`governance::Refusal::StepUpRequired`] for one that a policy requires to be confirmed. Tokens never review.
 pub async fn review(system: &System, caller: &Caller, id: RequestId, body: ReviewBody) -> Result<RequestView, Error> {
-    caller.in_person("review requests")?;
+    caller.in_person(t!(errors.review_requests))?;
     let comment = check_text("comment", &body.comment)?;
     let (verdict, newer): (Verdict, Option<u64>) = (body.verdict, body.superseded_by);
     act(system, caller, id, |request, facts| {
@@ -33,7 +33,7 @@ fn name(request: &Request, by: MemberId, wanted: Option<&str>, roster: &Roster) 
     let invalid = |says: String| Error::field("onBehalfOf", says);
     let of = roster.find_member(wanted).ok_or_else(|| invalid(roster.no_member(wanted)))?.id;
     if of != by && !roster.acts_for(by).any(|id| id == of) {
-        return Err(invalid(format!("you aren't a delegate of {} now", roster.member_name(of))));
+        return Err(invalid(t!(requests.not_a_delegate, name = roster.member_name(of))));
     }
     Ok(Approval { of, by })
 }
@@ -43,6 +43,6 @@ fn name(request: &Request, by: MemberId, wanted: Option<&str>, roster: &Roster) 
 /// # Errors
 /// [`governance::Refusal::NothingToRetract`], [`governance::Refusal::Closed`]. Tokens never review.
 pub async fn retract(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
-    caller.in_person("review requests")?;
+    caller.in_person(t!(errors.review_requests))?;
     act(system, caller, id, |request, _| Ok(request.retract(caller.member, system.now())?)).await
 }

@@ -66,7 +66,7 @@ pub async fn review_many(
     ids: &[RequestId],
     body: &ReviewBody,
 ) -> Result<Vec<(RequestRef, Result<RequestView, Error>)>, Error> {
-    caller.in_person("review requests")?;
+    caller.in_person(t!(errors.review_requests))?;
     check_text("comment", &body.comment)?;
     let mut chosen: Vec<Request> = Vec::new();
     {
@@ -92,7 +92,7 @@ fn once_each(ids: &[RequestId]) -> Result<Vec<RequestId>, Error> {
     let mut seen = BTreeSet::new();
     let ids: Vec<RequestId> = ids.iter().copied().filter(|id| seen.insert(*id)).collect();
     if ids.len() > TOGETHER_MOST {
-        return Err(Error::field("requests", format!("choose at most {TOGETHER_MOST} requests")));
+        return Err(Error::field("requests", t!(requests.too_many_selected, most = TOGETHER_MOST)));
     }
     Ok(ids)
 }

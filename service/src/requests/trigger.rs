@@ -22,7 +22,7 @@ impl Trigger {
     pub fn check(errors: &mut FieldErrors, caller: &Caller, told: Option<&str>) -> Option<String> {
         let told = told.map(str::trim).filter(|told| !told.is_empty())?;
         if caller.token.is_none() {
-            errors.add("triggeredBy", "is only for API tokens: you are the requester");
+            errors.add("triggeredBy", t!(requests.trigger_only_for_tokens));
         }
         Some(required_line(errors, "triggeredBy", told, 600))
     }
@@ -44,7 +44,7 @@ impl Trigger {
             None => told.split(',').any(|told| proved.iter().any(|name| governance::names::same(name, told.trim()))),
         };
         if told.is_some_and(|told| !same(told)) {
-            return Err(Error::field("triggeredBy", "differs from the job's ID token. Leave it out"));
+            return Err(Error::field("triggeredBy", t!(requests.trigger_differs)));
         }
         Ok(Self::of(caller, member, proved.first().map_or("", String::as_str), true))
     }

@@ -45,20 +45,24 @@ fn changes(before: &Account, after: &Account, roster: &Roster) -> Vec<String> {
     let name = &after.name;
     let mut changes = Vec::new();
     if before.name != after.name {
-        changes.push(format!("renamed {} to {name}", before.name));
+        changes.push(t!(tokens.renamed_account, before = before.name, after = name));
     }
     if before.team != after.team {
         changes.push(match after.team {
-            Some(team) => format!("put {} in charge of {name}", roster.team_name(team)),
-            None => format!("left {name} without a team in charge"),
+            Some(team) => t!(tokens.put_team_in_charge, team = roster.team_name(team), name),
+            None => t!(tokens.removed_team, name),
         });
     }
     if before.scopes != after.scopes {
         let scopes: Vec<_> = after.scopes.iter().map(|scope| scope.key()).collect();
-        changes.push(format!("set the scopes of {name} to {}", scopes.join(", ")));
+        changes.push(t!(tokens.set_scopes, name, scopes = scopes.join(", ")));
     }
     if before.active != after.active {
-        changes.push(format!("{} {name}", if after.active { "reactivated" } else { "deactivated" }));
+        changes.push(if after.active {
+            t!(tokens.reactivated_account, name)
+        } else {
+            t!(tokens.deactivated_account, name)
+        });
     }
     changes
 }

@@ -112,7 +112,7 @@ async fn trusting(
     // Before the service account is looked at: another organization can have one with the same name.
     let organizations: BTreeSet<_> = found.iter().map(|(token, ..)| token.organization).collect();
     if organizations.len() > 1 {
-        let says = "is required: several organizations trust this job. Name yours by its slug";
+        let says = t!(tokens.several_organizations);
         return Err(Error::field("organization", says));
     }
     if let Some(text) = account {
@@ -120,19 +120,19 @@ async fn trusting(
     }
     let accounts: BTreeSet<_> = found.iter().map(|(token, ..)| token.owner).collect();
     if accounts.len() > 1 {
-        return Err(Error::field("serviceAccount", "is required: several service accounts trust this job. Name one"));
+        return Err(Error::field("serviceAccount", t!(tokens.several_accounts)));
     }
     found.into_iter().min_by_key(|(token, ..)| token.id).ok_or_else(|| {
         let part = |text: &Option<String>| text.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
         let repository = claims.repository.as_ref().or(claims.project_path.as_ref()).cloned();
         let (repository, branch) = (part(&repository), part(&claims.git_ref));
-        let environment = claims.environment.as_ref().map(|name| format!(" in the environment {name}"));
-        let purpose = if claims.is_for_merge_request() { " for a merge request" } else { "" };
+        let environment = claims.environment.as_ref().map(|name| t!(tokens.in_environment, name));
+        let purpose = if claims.is_for_merge_request() { t!(tokens.for_merge_request) } else { "" };
         let job = format!("{repository}{branch}{purpose}{}", environment.unwrap_or_default());
-        Error::IdToken(format!("no service account trusts this job:{job}"))
+        Error::IdToken(t!(tokens.job_not_trusted, job))
     })
 }
 
 fn taken() -> Error {
-    Error::IdToken("this ID token was already used. Each works once".to_owned())
+    Error::IdToken(t!(tokens.id_token_used).to_owned())
 }

@@ -49,9 +49,9 @@ fn checked(before: Account, body: &ServiceAccountBody, roster: &Roster) -> Resul
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
     if roster.service_accounts().any(|other| other.id != before.id && governance::names::same(&other.name, &name)) {
-        errors.add("name", "is the name of another service account");
+        errors.add("name", t!(tokens.account_name_taken));
     } else if roster.members().any(|member| governance::names::same(&member.name, &name)) {
-        errors.add("name", "is the name of a member");
+        errors.add("name", t!(tokens.name_of_member));
     }
     let team = body.team.as_deref().map(str::trim).filter(|team| !team.is_empty()).and_then(|text| {
         let team = roster.find_team(text).map(|team| team.id);
@@ -61,12 +61,13 @@ fn checked(before: Account, body: &ServiceAccountBody, roster: &Roster) -> Resul
         team
     });
     let parse = |text: &str| text.parse().ok();
-    let scopes: BTreeSet<TokenScope> = input::find_all(&mut errors, "scopes", &body.scopes, parse, "isn't a scope");
+    let scopes: BTreeSet<TokenScope> =
+        input::find_all(&mut errors, "scopes", &body.scopes, parse, t!(tokens.not_a_scope));
     if body.scopes.is_empty() {
-        errors.add("scopes", "needs at least one scope");
+        errors.add("scopes", t!(tokens.needs_scope));
     }
     if scopes.contains(&TokenScope::TokensManage) {
-        errors.add("scopes", "can't have tokens.manage: only people manage tokens");
+        errors.add("scopes", t!(tokens.account_cannot_manage));
     }
     errors.or(Account { name, team, scopes: scopes.into_iter().collect(), active: body.active, ..before })
 }
@@ -76,7 +77,7 @@ pub(crate) fn may_give(caller: &Caller, scopes: &[TokenScope], roster: &Roster) 
     if let Some(acting) = &caller.token
         && scopes.iter().any(|scope| !acting.scopes.contains(scope))
     {
-        let says = "a token can't give a service account more scopes than its own";
+        let says = t!(tokens.account_more_scopes);
         return Err(Error::TokenForbidden(says.to_owned()));
     }
     let held = roster.permissions(caller.member);
@@ -101,7 +102,7 @@ fn view(account: Account, tokens: &[Token], roster: &Roster, system: &System) ->
 
 /// What its events are about.
 fn subject(name: &str) -> String {
-    format!("service account {name}")
+    t!(subjects.service_account, name)
 }
 
 /// A new one with nothing in it.

@@ -43,10 +43,7 @@ async fn issue_once(
     let (tx, roster) = writing(system, caller).await?;
     let account = store::find(&tx, caller.organization, id).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let says = format!(
-            "this Idempotency-Key already created the token {id}. Its secret was shown only once. \
-             If it's lost, rotate the token's secret"
-        );
+        let says = t!(tokens.account_token_already_created, id);
         return Err(Error::Conflict(says));
     }
     let mut errors = FieldErrors::default();
@@ -100,7 +97,8 @@ async fn trust_once(
     let plain = token(system, caller.organization, id, says.clone(), &new_secret(), account.scopes, None);
     let token = Token { prefix: String::new(), pipeline: Some(pipeline), ..plain };
     kept::insert(&tx, &token).await?;
-    let happening = Happening::ServiceAccountChanged { change: format!("let {} trust jobs of {says}", account.name) };
+    let happening =
+        Happening::ServiceAccountChanged { change: t!(tokens.trusted_jobs, name = account.name, pipeline = says) };
     events::tell(&tx, system, caller, subject(&account.name), happening).await?;
     remember(&tx, caller, key, token.id.0, system.now()).await?;
     tx.commit().await?;
@@ -116,7 +114,7 @@ async fn may_issue(
     roster: &Roster,
 ) -> Result<(), Error> {
     if !account.active {
-        return Err(Error::Conflict(format!("{} is inactive. Reactivate it first", account.name)));
+        return Err(Error::Conflict(t!(tokens.account_inactive, name = account.name)));
     }
     may_give(caller, &account.scopes, roster)?;
     no_more_than_caller(tx, caller, &account.scopes, expires_at).await

@@ -200,9 +200,7 @@ impl Store {
     /// The database is no SQLite database, or the copy cannot be written.
     pub async fn backup(&self, path: &str) -> Result<(), Error> {
         if !self.is_sqlite() {
-            return Err(Error::Conflict(
-                "this command only backs up SQLite databases. For PostgreSQL, use pg_dump".to_owned(),
-            ));
+            return Err(Error::Conflict(t!(database.backup_needs_sqlite).to_owned()));
         }
         // SQLite writes into an empty file that is there, and so only its owner can read the copy.
         OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path).map_err(Error::internal)?;

@@ -140,7 +140,7 @@ where
 {
     let name = E::default().table_name();
     if E::find().count(&**to).await? > 0 {
-        return Err(Error::Conflict(format!("the table {name} already contains data")));
+        return Err(Error::Conflict(t!(database.table_not_empty, table = name)));
     }
     let failed = |error: DbErr| Error::internal(format!("the table {name} can't be copied: {error}"));
     let primary: Vec<_> = E::PrimaryKey::iter().map(PrimaryKeyToColumn::into_column).collect();

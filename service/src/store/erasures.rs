@@ -174,7 +174,8 @@ async fn count(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
     let update = organizations::Entity::update_many()
         .col_expr(counter, Expr::col(counter).add(1))
         .filter(organizations::Column::Id.eq(organization.0));
-    let row = update.exec_with_returning(&**tx).await?.into_iter().next().ok_or(Error::NotFound("organization"))?;
+    let row =
+        update.exec_with_returning(&**tx).await?.into_iter().next().ok_or(Error::NotFound(t!(errors.organization)))?;
     u64::try_from(row.erased_people).map_err(Error::internal)
 }
 
@@ -199,9 +200,9 @@ async fn changes_of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec
 /// Erases a member's login with all that belongs to it. If they are in another organization, too, they keep it there, and the
 /// member gets one of their own: who has which login would tell who they are.
 async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Error> {
-    let row = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound("member"))?;
+    let row = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound(t!(errors.member)))?;
     // Service accounts have none, and are no people.
-    let known = row.login_id.ok_or(Error::NotFound("member"))?;
+    let known = row.login_id.ok_or(Error::NotFound(t!(errors.member)))?;
     let elsewhere = members::Entity::find()
         .filter(members::Column::LoginId.eq(known))
         .filter(members::Column::Id.ne(row.id))
@@ -212,7 +213,7 @@ async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Er
     let login = Login {
         id: LoginId(id),
         email: format!("{id}@erased.invalid"),
-        name: "Erased person".to_owned(),
+        name: t!(accounts.erased_name).to_owned(),
         password_hash: String::new(),
     };
     if elsewhere > 0 {

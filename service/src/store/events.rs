@@ -80,25 +80,31 @@ impl About {
     /// A project.
     pub fn project(project: &Project) -> Self {
         let target = Target { project: Some(project.id), ..Target::ORGANIZATION };
-        Self { subject: format!("project {}", project.slug), target: Some(target) }
+        Self { subject: t!(subjects.project, name = project.slug), target: Some(target) }
     }
 
     /// An environment, at the cluster that hosts it.
     pub fn environment(environment: &Environment, directory: &Directory) -> Self {
         let project = Place::Project(environment.project).name(directory);
         let target = Target { cluster: environment.cluster, ..Target::of(environment) };
-        Self { subject: format!("environment {project} / {}", environment.name), target: Some(target) }
+        Self {
+            subject: t!(subjects.environment_of_project, project, environment = environment.name),
+            target: Some(target),
+        }
     }
 
     /// The executor of a project or cluster.
     pub fn executor(place: Place, directory: &Directory) -> Self {
-        Self { subject: format!("executor of {}", place.in_words(directory)), target: Some(place.target(directory)) }
+        Self {
+            subject: t!(subjects.executor, target = place.in_words(directory)),
+            target: Some(place.target(directory)),
+        }
     }
 
     /// A cluster.
     pub fn cluster(cluster: &Cluster) -> Self {
         let target = Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
-        Self { subject: format!("cluster {}", cluster.slug), target: Some(target) }
+        Self { subject: t!(subjects.cluster, name = cluster.slug), target: Some(target) }
     }
 }
 
@@ -158,7 +164,7 @@ pub async fn tell_about(
         request: None,
         session: None,
         target: None,
-        subject: format!("member {name}"),
+        subject: t!(subjects.member, name),
         concerns: Some(member),
         happening,
     };
@@ -180,7 +186,7 @@ pub async fn next_request_number(tx: &Tx, organization: OrganizationId) -> Resul
 /// Only internal ones.
 pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error> {
     let count = organizations::Entity::find_by_id(organization.0).one(&**tx).await?;
-    let count = count.ok_or(Error::NotFound("organization"))?.event_sequence;
+    let count = count.ok_or(Error::NotFound(t!(errors.organization)))?.event_sequence;
     let ahead = |order: Order| {
         events::Entity::find()
             .select_only()
@@ -232,5 +238,5 @@ async fn next(
         update = update.col_expr(organizations::Column::EventAt, later.into());
     }
     let moved = tx.query_all(update.into_query().returning_col(counter)).await?;
-    Ok(moved.first().ok_or(Error::NotFound("organization"))?.try_get_by_index(0)?)
+    Ok(moved.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
 }

@@ -174,7 +174,7 @@ pub(super) async fn read_all(tx: &Tx, organization: OrganizationId) -> Result<Ve
 /// [`Error::NotFound`] also for another organization's.
 pub async fn show(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Result<Executor, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound("executor"))?)
+    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
 }
 
 /// One executor, locked for a change.
@@ -183,7 +183,7 @@ pub async fn show(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Resu
 /// As [`show`].
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Result<Executor, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound("executor"))?)
+    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
 }
 
 /// One that may have been removed or disabled meanwhile.

@@ -107,7 +107,7 @@ pub async fn insert(tx: &Tx, new: &Stored) -> Result<(), Error> {
 pub async fn rename(tx: &Tx, login: LoginId, id: Uuid, name: &str) -> Result<(), Error> {
     let update = factors::Entity::update_many().col_expr(C::Name, Expr::value(name));
     let result = update.filter(C::Id.eq(id)).filter(C::LoginId.eq(login.0)).exec(&**tx).await?;
-    if result.rows_affected == 1 { Ok(()) } else { Err(Error::NotFound("second factor")) }
+    if result.rows_affected == 1 { Ok(()) } else { Err(Error::NotFound(t!(errors.second_factor))) }
 }
 
 /// Removes one.

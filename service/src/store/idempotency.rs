@@ -26,7 +26,7 @@ impl Idempotency {
     /// The key is empty or longer than 255 characters.
     pub fn new(key: &str, what: &str, body: &impl Serialize) -> Result<Self, Error> {
         if key.is_empty() || key.len() > 255 {
-            return Err(Error::field("Idempotency-Key", "must have 1 to 255 characters"));
+            return Err(Error::field("Idempotency-Key", t!(errors.key_length)));
         }
         let body = serde_json::to_vec(body).map_err(Error::internal)?;
         let fingerprint = hex::encode(Sha256::new().chain_update(what).chain_update([0]).chain_update(body).finalize());
@@ -88,7 +88,7 @@ pub async fn recall(tx: &Tx, caller: &Caller, key: Option<&Idempotency>) -> Resu
     let id = (caller.organization.0, caller_id(caller), key.key.clone());
     let Some(row) = idempotency_keys::Entity::find_by_id(id).one(&**tx).await? else { return Ok(None) };
     if row.fingerprint != key.fingerprint {
-        return Err(Error::Conflict("this Idempotency-Key was used for a different request".to_owned()));
+        return Err(Error::Conflict(t!(errors.key_reused).to_owned()));
     }
     Ok(Some(row.resource_id))
 }

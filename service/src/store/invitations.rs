@@ -120,7 +120,7 @@ pub async fn lock(
     let query = invitations::Entity::find_by_id(id.0)
         .filter(invitations::Column::OrganizationId.eq(organization.0))
         .filter(open(now));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound("invitation"))?)
+    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
 }
 
 /// The waiting invitation with a secret of this hash; `lock` where it will be used.
@@ -134,7 +134,7 @@ pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp, lock: bool) -> Result<
     if lock {
         query = query.lock_exclusive();
     }
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound("invitation"))?)
+    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
 }
 
 /// Uses an invitation up.

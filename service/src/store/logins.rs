@@ -154,9 +154,9 @@ pub async fn set_mails_new_logins(tx: &Tx, id: LoginId, wanted: bool) -> Result<
 /// # Errors
 /// [`Error::NotFound`].
 pub async fn of_member(tx: &Tx, member: MemberId) -> Result<Login, Error> {
-    let member = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound("member"))?;
+    let member = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound(t!(errors.member)))?;
     // Service accounts have none.
-    let login = member.login_id.ok_or(Error::NotFound("member"))?;
+    let login = member.login_id.ok_or(Error::NotFound(t!(errors.member)))?;
     find(tx, LoginId(login)).await?.ok_or_else(|| Error::internal("a member without a login"))
 }
 

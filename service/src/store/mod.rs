@@ -88,7 +88,7 @@ impl From<DbErr> for Error {
         // Unique constraints back every "once"; whoever comes second is told so. So is whom
         // PostgreSQL chooses to undo when two writers wait for each other.
         if matches!(error.sql_err(), Some(SqlErr::UniqueConstraintViolation(_))) || undone(&error) {
-            return Self::Conflict("someone else did this at the same time. Check before you try again".to_owned());
+            return Self::Conflict(t!(errors.done_at_same_time).to_owned());
         }
         match Outage::of(&error) {
             Some(outage) => outage::met(outage, &error),

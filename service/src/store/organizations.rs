@@ -192,5 +192,5 @@ pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<
 /// [`Error::NotFound`].
 pub async fn lock(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
     let row = organizations::Entity::find_by_id(id.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
-    row.ok_or(Error::NotFound("organization"))
+    row.ok_or(Error::NotFound(t!(errors.organization)))
 }

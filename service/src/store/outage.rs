@@ -15,13 +15,13 @@ use uuid::Uuid;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum Outage {
     /// It can't be reached, or the connection broke.
-    #[error("the database can't be reached right now. Try again in a moment")]
+    #[error("{}", t!(database.unreachable))]
     Away,
     /// Others kept it locked for too long.
-    #[error("the database is busy. Try again in a moment")]
+    #[error("{}", t!(database.busy))]
     Busy,
     /// It has no room for anything new.
-    #[error("the database's disk is full, so nothing can be saved. An administrator must free some space")]
+    #[error("{}", t!(database.full))]
     Full,
 }
 

@@ -62,7 +62,7 @@ pub async fn list(tx: &Tx, organization: OrganizationId, archived: bool) -> Resu
 /// [`Error::NotFound`] also for another organization's.
 pub async fn find(tx: &Tx, organization: OrganizationId, id: TemplateId) -> Result<Stored, Error> {
     let query = policies::Entity::find_by_id(id.0).filter(policies::Column::OrganizationId.eq(organization.0));
-    with_version(tx, query.one(&**tx).await?.ok_or(Error::NotFound("policy"))?).await
+    with_version(tx, query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.policy)))?).await
 }
 
 async fn with_version(tx: &Tx, row: policies::Model) -> Result<Stored, Error> {
@@ -101,7 +101,7 @@ pub async fn versions(tx: &Tx, id: TemplateId, before: Option<u32>, limit: u64) 
 /// # Errors
 /// [`Error::NotFound`].
 pub async fn version(tx: &Tx, id: TemplateId, number: u32) -> Result<Version, Error> {
-    let missing = || Error::NotFound("version");
+    let missing = || Error::NotFound(t!(errors.version));
     let key = (id.0, i32::try_from(number).map_err(|_| missing())?);
     version_of(policy_versions::Entity::find_by_id(key).one(&**tx).await?.ok_or_else(missing)?)
 }

@@ -343,9 +343,7 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
         .exec(&**tx)
         .await?;
     if changed.rows_affected != 1 {
-        return Err(Error::Conflict(
-            "someone else changed this request at the same time. Check before you try again".to_owned(),
-        ));
+        return Err(Error::Conflict(t!(requests.changed_at_same_time).to_owned()));
     }
     record_reviews(tx, &loaded.request, request).await?;
     reminders::record(tx, &loaded.request, request).await?;

@@ -91,7 +91,7 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Account>,
 /// [`Error::NotFound`] also for another organization's.
 pub async fn find(tx: &Tx, organization: OrganizationId, id: MemberId) -> Result<Account, Error> {
     let found = of(organization).filter(service_accounts::Column::MemberId.eq(id.0)).one(&**tx).await?;
-    let Some((account, Some(member))) = found else { return Err(Error::NotFound("service account")) };
+    let Some((account, Some(member))) = found else { return Err(Error::NotFound(t!(errors.service_account))) };
     of_rows((account, member))
 }
 

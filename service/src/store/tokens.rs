@@ -203,7 +203,7 @@ pub async fn last_used(tx: &Tx, id: TokenId) -> Result<Option<Timestamp>, Error>
 /// [`Error::NotFound`] also for another organization's.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<Token, Error> {
     let query = tokens::Entity::find_by_id(id.0).filter(tokens::Column::OrganizationId.eq(organization.0));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound("token"))?)
+    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.token)))?)
 }
 
 /// The token with a secret of this hash, with one before the last rotation that is still taken, or with one that a job has.

@@ -135,7 +135,7 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Webhook>,
 /// [`Error::NotFound`] also for another organization's.
 pub async fn show(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Result<Webhook, Error> {
     let query = webhooks::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound("webhook"))?)
+    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
 }
 
 /// One webhook, locked for a change.
@@ -144,7 +144,7 @@ pub async fn show(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Resul
 /// As [`show`].
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Result<Webhook, Error> {
     let query = webhooks::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound("webhook"))?)
+    of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
 }
 
 /// One webhook of any organization, to send to; `None` where it is paused or gone. `alone`: locked, so that one process sends

@@ -33,18 +33,16 @@ async fn issue_once(
     let tx = system.store.write().await?;
     tx.authorize(caller, Permission::TokensManage).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let says = format!(
-            "this Idempotency-Key already created the token {id}. Its secret was shown only once. \
-             If it's lost, revoke that token and issue another with a new key"
-        );
+        let says = t!(tokens.already_created, id);
         return Err(Error::Conflict(says));
     }
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
     let parse = |text: &str| text.parse().ok();
-    let scopes: BTreeSet<TokenScope> = input::find_all(&mut errors, "scopes", &body.scopes, parse, "isn't a scope");
+    let scopes: BTreeSet<TokenScope> =
+        input::find_all(&mut errors, "scopes", &body.scopes, parse, t!(tokens.not_a_scope));
     if body.scopes.is_empty() {
-        errors.add("scopes", "needs at least one scope");
+        errors.add("scopes", t!(tokens.needs_scope));
     }
     check_life(&mut errors, body.expires_in_days);
     errors.or(())?;
@@ -63,7 +61,7 @@ async fn issue_once(
 /// In how many days a token may expire.
 pub(crate) fn check_life(errors: &mut FieldErrors, days: Option<i64>) {
     if days.is_some_and(|days| !(1..=3650).contains(&days)) {
-        errors.add("expiresInDays", "must be 1 to 3650 days");
+        errors.add("expiresInDays", t!(tokens.days_range));
     }
 }
 
@@ -79,11 +77,11 @@ pub(crate) async fn no_more_than_caller(
 ) -> Result<(), Error> {
     let Some(acting) = &caller.token else { return Ok(()) };
     if scopes.iter().any(|scope| !acting.scopes.contains(scope)) {
-        return Err(Error::TokenForbidden("a token can't issue a token with more scopes than its own".to_owned()));
+        return Err(Error::TokenForbidden(t!(tokens.more_scopes).to_owned()));
     }
     let limit = tokens::lock(tx, caller.organization, acting.id).await?.expires_at;
     if limit.is_some_and(|limit| expires_at.is_none_or(|expires_at| expires_at > limit)) {
-        return Err(Error::TokenForbidden("a token can't issue a token that expires later than itself".to_owned()));
+        return Err(Error::TokenForbidden(t!(tokens.expires_later).to_owned()));
     }
     Ok(())
 }

@@ -49,7 +49,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(),
         return Ok(());
     }
     tokens::revoke(&tx, id, system.now()).await?;
-    events::tell(&tx, system, caller, format!("token {}", token.name), Happening::TokenRevoked).await?;
+    events::tell(&tx, system, caller, t!(subjects.token, name = token.name), Happening::TokenRevoked).await?;
     tx.commit().await
 }
 
@@ -62,14 +62,14 @@ pub(crate) async fn bootstrap(
     secret: &str,
 ) -> Result<(), Error> {
     let scopes = TokenScope::ALL.to_vec();
-    let token = token(system, organization, owner, "bootstrap".to_owned(), secret, scopes, None);
+    let token = token(system, organization, owner, t!(tokens.bootstrap_name).to_owned(), secret, scopes, None);
     keep(tx, system, Actor::member(owner), &token).await
 }
 
 pub(crate) async fn keep(tx: &Tx, system: &System, actor: Actor, token: &Token) -> Result<(), Error> {
     tokens::insert(tx, token).await?;
     let scopes = token.scopes.iter().map(|scope| scope.key().to_owned()).collect();
-    let subject = format!("token {}", token.name);
+    let subject = t!(subjects.token, name = token.name);
     events::tell_of(tx, system, token.organization, actor, subject, Happening::TokenIssued { scopes }).await
 }
 

@@ -45,8 +45,7 @@ async fn rotate_once(
     tx.authorize(caller, Permission::TokensManage).await?;
     let mut token = tokens::lock(&tx, caller.organization, id).await?;
     if recall(&tx, caller, key).await?.is_some() {
-        let says = "this Idempotency-Key already rotated the token. Its secret was shown only once. \
-                    If it's lost, rotate it again with a new key";
+        let says = t!(tokens.already_rotated);
         return Err(Error::Conflict(says.to_owned()));
     }
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -57,11 +56,11 @@ async fn rotate_once(
         return Err(Error::NotYourToken);
     }
     if token.pipeline.is_some() {
-        return Err(Error::Conflict("this token has no secret. Jobs get one for their ID token".to_owned()));
+        return Err(Error::Conflict(t!(tokens.no_secret).to_owned()));
     }
     let now = system.now();
     if !token.usable(now) {
-        return Err(Error::Conflict("this token is revoked or expired. Issue another one".to_owned()));
+        return Err(Error::Conflict(t!(tokens.revoked_or_expired).to_owned()));
     }
     let mut errors = FieldErrors::default();
     let hours = check_hours(&mut errors, "keepPreviousHours", body.keep_previous_hours);
@@ -79,7 +78,7 @@ async fn rotate_once(
     token.previous_used_at = None;
     tokens::rotated(&tx, &token).await?;
     let happening = Happening::TokenRotated { previous_hours: hours };
-    events::tell(&tx, system, caller, format!("token {}", token.name), happening).await?;
+    events::tell(&tx, system, caller, t!(subjects.token, name = token.name), happening).await?;
     remember(&tx, caller, key, token.id.0, now).await?;
     tx.commit().await?;
     Ok(TokenIssued { token: token.view(&roster, now), secret })

@@ -23,7 +23,7 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
     let settings = checked(&tx, system, caller, Some(id), body).await?;
     let mut changes = Vec::new();
     if webhook.name != settings.name {
-        changes.push(format!("renamed the webhook {} to {}", webhook.name, settings.name));
+        changes.push(t!(webhooks.renamed, before = webhook.name, after = settings.name));
     }
     if webhook.url != settings.endpoint.as_str() || webhook.enabled != settings.enabled {
         // Who asked to be left alone was the receiver as it was.
@@ -31,21 +31,21 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
     }
     if webhook.url != settings.endpoint.as_str() {
         // The path may hold a secret, and the log is kept for ever.
-        changes.push(format!("changed its address to one at {}", settings.endpoint.host()));
+        changes.push(t!(webhooks.changed_address, host = settings.endpoint.host()));
     }
     if webhook.events != settings.events {
-        changes.push(format!("changed its events to {}", settings.events.patterns().join(", ")));
+        changes.push(t!(webhooks.changed_events, events = settings.events.patterns().join(", ")));
     }
     if webhook.enabled != settings.enabled {
-        changes.push(if settings.enabled { "enabled it" } else { "disabled it" }.to_owned());
+        changes.push(if settings.enabled { t!(webhooks.turned_on) } else { t!(webhooks.turned_off) }.to_owned());
     }
     let version = settings.cdevents.unwrap_or(webhook.cdevents);
     if webhook.cdevents != version {
-        changes.push(format!("changed the version of CDEvents to {}", version.key()));
+        changes.push(t!(webhooks.changed_cdevents, version = version.key()));
     }
     let chat = settings.chat.unwrap_or(webhook.chat);
     if webhook.chat != chat {
-        changes.push(format!("changed the chat program to {}", chat.key()));
+        changes.push(t!(webhooks.changed_chat, program = chat.key()));
     }
     (webhook.cdevents, webhook.chat) = (version, chat);
     webhook.name = settings.name;
@@ -72,7 +72,7 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
 /// shown.
 fn with_kept_fields(webhook: &Webhook, body: &WebhookBody) -> Result<WebhookBody, FieldErrors> {
     if body.format.is_some_and(|format| format != webhook.format) {
-        return Err(FieldErrors::one("format", "can't be changed. Create another webhook"));
+        return Err(FieldErrors::one("format", t!(webhooks.format_fixed)));
     }
     let shown = [String::new(), webhook.shown_url()];
     let keeps = webhook.format == Format::Slack && shown.iter().any(|shown| shown == body.url.trim());

@@ -32,10 +32,7 @@ async fn create_once(
 ) -> Result<WebhookCreated, Error> {
     let tx = writing(system, caller).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let says = format!(
-            "this Idempotency-Key already created the webhook {id}. Its secret was shown only once. \
-             If it's lost, rotate the webhook's secret"
-        );
+        let says = t!(webhooks.already_created, id);
         return Err(Error::Conflict(says));
     }
     let settings = checked(&tx, system, caller, None, body).await?;

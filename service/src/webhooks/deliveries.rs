@@ -40,7 +40,7 @@ pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Resul
     let body = delivery.body.clone().unwrap_or_default();
     let attempts = store::attempts(&tx, id).await?;
     let view = views::deliveries(&tx, &webhook, vec![delivery]).await?.pop();
-    Ok(DeliveryDetail { delivery: view.ok_or(Error::NotFound("delivery"))?, body, attempts })
+    Ok(DeliveryDetail { delivery: view.ok_or(Error::NotFound(t!(errors.delivery)))?, body, attempts })
 }
 
 /// Sends a delivery again that was made, given up or cancelled. One that waits goes on waiting.
@@ -56,7 +56,7 @@ pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<D
     let delivery = store::show(&tx, caller.organization, id).await?;
     let view = views::deliveries(&tx, &webhook, vec![delivery]).await?.pop();
     tx.commit().await?;
-    view.ok_or(Error::NotFound("delivery"))
+    view.ok_or(Error::NotFound(t!(errors.delivery)))
 }
 
 /// Sends all that was given up again. Gives how many.

@@ -62,10 +62,10 @@ async fn checked(
     let settings = body.check(system.egress()).map_err(|found| errors.0.extend(found.0)).ok();
     let others = webhooks::list(tx, caller.organization).await?;
     if others.iter().any(|other| other.name == body.name.trim() && Some(other.id) != id) {
-        errors.add("name", "is the name of another webhook");
+        errors.add("name", t!(webhooks.name_taken));
     }
     if id.is_none() && others.len() >= MOST {
-        errors.add("name", format!("you already have {MOST} webhooks, which is the maximum"));
+        errors.add("name", t!(webhooks.too_many, most = MOST));
     }
     match settings {
         Some(settings) => Ok(errors.or(settings)?),
@@ -74,12 +74,12 @@ async fn checked(
 }
 
 fn about(webhook: &Webhook) -> String {
-    format!("webhook {}", webhook.name)
+    t!(subjects.webhook, name = webhook.name)
 }
 
 /// The webhook as the doors show it.
 async fn view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {
     let organization = webhook.organization;
     let mut views = views::webhooks(tx, organization, vec![webhook], system.now()).await?;
-    views.pop().ok_or(Error::NotFound("webhook"))
+    views.pop().ok_or(Error::NotFound(t!(errors.webhook)))
 }

@@ -23,7 +23,7 @@ pub async fn rotate(
     let tx = writing(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;
     if webhook.format == Format::Slack {
-        let says = "a Slack webhook's only secret is its address. Create another one in Slack and enter it here";
+        let says = t!(webhooks.slack_has_no_secret);
         return Err(Error::Conflict(says.to_owned()));
     }
     let hours = body.check()?;

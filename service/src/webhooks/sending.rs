@@ -192,7 +192,7 @@ async fn compose_body(tx: &Tx, system: &System, delivery: &Delivery, webhook: &W
 
 async fn event_of(tx: &Tx, delivery: &Delivery, roster: &Roster) -> Result<EventView, Error> {
     let mut found = log::by_ids(tx, delivery.organization, delivery.event, roster).await?;
-    delivery.event.and_then(|id| found.remove(&id)).ok_or(Error::NotFound("event"))
+    delivery.event.and_then(|id| found.remove(&id)).ok_or(Error::NotFound(t!(errors.event)))
 }
 
 /// What came of an attempt, as the sender saw it.

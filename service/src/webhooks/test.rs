@@ -25,10 +25,10 @@ pub async fn test(system: &System, caller: &Caller, id: WebhookId) -> Result<Del
     let delivery = deliveries::enqueue_test(&tx, caller.organization, id, body, now).await?;
     let view = views::deliveries(&tx, &webhook, vec![delivery]).await?.pop();
     tx.commit().await?;
-    view.ok_or(Error::NotFound("delivery"))
+    view.ok_or(Error::NotFound(t!(errors.delivery)))
 }
 
 /// Refuses what would never be sent.
 pub(super) fn enabled(webhook: &webhooks::Webhook) -> Result<(), Error> {
-    if webhook.enabled { Ok(()) } else { Err(Error::Conflict("this webhook is disabled. Enable it first".to_owned())) }
+    if webhook.enabled { Ok(()) } else { Err(Error::Conflict(t!(webhooks.disabled).to_owned())) }
 }

@@ -3,6 +3,7 @@
 use leptos::either::Either;
 use leptos::prelude::*;
 use serde_json::Value;
+use words::view;
 
 use super::schema;
 
@@ -44,7 +45,7 @@ fn show(method: &'static str, path: &str, operation: &Value) -> impl IntoView + 
             <p>
                 <strong>{format!("{}. ", text(&operation["summary"]))}</strong>
                 {code(text(&operation["description"]))}
-                {public.then_some(" Needs no authentication.")}
+                {public.then_some(t!(api_docs.public))}
             </p>
             {parameters(&operation["parameters"])}
             {body(&operation["requestBody"])}
@@ -61,7 +62,7 @@ fn parameters(parameters: &Value) -> Option<impl IntoView + use<>> {
             <tr>
                 <th scope="row">
                     <code>{text(&parameter["name"]).to_owned()}</code>
-                    {required.then(|| view! { <small>" required"</small> })}
+                    {required.then(|| view! { <small>{t!(api_docs.required)}</small> })}
                 </th>
                 <td>{text(&parameter["in"]).to_owned()}</td>
                 <td>{schema::kind(&parameter["schema"])}</td>
@@ -69,12 +70,15 @@ fn parameters(parameters: &Value) -> Option<impl IntoView + use<>> {
             </tr>
         }
     });
-    Some(view! { <h4>"Parameters"</h4><div class="wide"><table><tbody>{rows.collect_view()}</tbody></table></div> })
+    Some(view! {
+        <h4>{t!(api_docs.parameters)}</h4>
+        <div class="wide"><table><tbody>{rows.collect_view()}</tbody></table></div>
+    })
 }
 
 fn body(body: &Value) -> Option<impl IntoView + use<>> {
     let schema = body.get("content")?.as_object()?.values().next()?.get("schema")?;
-    Some(view! { <h4>"Body"</h4><p>{schema::kind(schema)}</p> })
+    Some(view! { <h4>{t!(api_docs.body)}</h4><p>{schema::kind(schema)}</p> })
 }
 
 fn responses(responses: &Value) -> impl IntoView + use<> {
@@ -95,8 +99,8 @@ fn responses(responses: &Value) -> impl IntoView + use<> {
         }
     });
     view! {
-        <h4>"Answers"</h4>
+        <h4>{t!(api_docs.answers)}</h4>
         <div class="wide"><table><tbody>{rows.collect_view()}</tbody></table></div>
-        <p><a href="#problems">"Problems"</a>": "{problems}<code>"5xx"</code></p>
+        <p><a href="#problems">{t!(api_docs.problems)}</a>": "{problems}<code>"5xx"</code></p>
     }
 }

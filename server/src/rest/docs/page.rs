@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use serde_json::Value;
+use words::view;
 
 use super::operation::{self, code, text};
 use super::schema;
@@ -20,37 +21,45 @@ pub fn render(document: &Value, per_minute: u32) -> String {
             <head>
                 <meta charset="utf-8"/>
                 <meta name="viewport" content="width=device-width, initial-scale=1"/>
-                <title>"Countersign API"</title>
+                <title>{t!(api_docs.title)}</title>
                 <link rel="stylesheet" href="/api/docs.css"/>
                 <link rel="icon" href="/favicon.svg"/>
                 <script type="module" src="/api/docs.js"></script>
             </head>
             <body>
-                <nav aria-label="Contents">
+                <nav aria-label=t!(api_docs.contents)>
                     <p><a href="/">"Countersign"</a></p>
-                    <ul>{links}<li><a href="#problems">"Problems"</a></li><li><a href="#schemas">"Schemas"</a></li></ul>
+                    <ul>
+                        {links}
+                        <li><a href="#problems">{t!(api_docs.problems)}</a></li>
+                        <li><a href="#schemas">{t!(api_docs.schemas)}</a></li>
+                    </ul>
                 </nav>
                 <main>
-                    <h1>"Countersign API"</h1>
+                    <h1>{t!(api_docs.title)}</h1>
                     <p>{code(text(&document["info"]["description"]))}</p>
                     <p>
-                        {format!("Version {}. Base address: ", text(&document["info"]["version"]))}
-                        <code>"/api/v1"</code> ". The same as a document for machines: "
-                        <a href="/api/openapi.json">"openapi.json"</a> "."
+                        {t!(api_docs.version, version = text(&document["info"]["version"]))}
+                        {rich!(
+                            api_docs.base_address,
+                            address = <code>"/api/v1"</code>,
+                            link = <a href="/api/openapi.json">"openapi.json"</a>
+                        )}
                     </p>
                     <p>{limit(per_minute)}</p>
                     <div id="filter" role="search" hidden=true>
-                        <label for="q">"Find operations"</label>
-                        <input id="q" type="search" autocomplete="off" spellcheck="false" placeholder="post approve"/>
+                        <label for="q">{t!(api_docs.search_label)}</label>
+                        <input id="q" type="search" autocomplete="off" spellcheck="false"
+                            placeholder=t!(api_docs.search_placeholder)/>
                         <p role="status"></p>
                     </div>
                     {groups}
                     <section id="problems">
-                        <h2>"Problems"</h2>
-                        <p>"Every error is application/problem+json. Its type links to one of these."</p>
+                        <h2>{t!(api_docs.problems)}</h2>
+                        <p>{t!(api_docs.problems_intro)}</p>
                         {kinds::ALL.iter().map(|kind| problem(kind)).collect_view()}
                     </section>
-                    <section id="schemas"><h2>"Schemas"</h2>{schemas}</section>
+                    <section id="schemas"><h2>{t!(api_docs.schemas)}</h2>{schemas}</section>
                 </main>
             </body>
         </html>
@@ -60,10 +69,10 @@ pub fn render(document: &Value, per_minute: u32) -> String {
 
 fn limit(per_minute: u32) -> AnyView {
     if per_minute == 0 {
-        return "API tokens can send any number of requests.".into_any();
+        return t!(api_docs.no_limit).into_any();
     }
     view! {
-        {format!("An API token can send {per_minute} requests a minute, even all at once. Further ones get ")}
+        {t!(api_docs.limit, per_minute)}
         <a href="#problem-rate-limited">"429"</a> "."
     }
     .into_any()

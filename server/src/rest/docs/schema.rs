@@ -3,6 +3,7 @@
 use leptos::either::EitherOf3;
 use leptos::prelude::*;
 use serde_json::Value;
+use words::view;
 
 use super::operation::{code, text};
 
@@ -29,7 +30,7 @@ fn fields(schema: &Value) -> Vec<AnyView> {
             <tr>
                 <th scope="row">
                     <code>{name.clone()}</code>
-                    {required(name).then(|| view! { <small>" required"</small> })}
+                    {required(name).then(|| view! { <small>{t!(api_docs.required)}</small> })}
                 </th>
                 <td>{kind(field)}</td>
                 <td>{code(text(&field["description"]))}</td>
@@ -48,14 +49,14 @@ pub fn kind(schema: &Value) -> AnyView {
     let several = ["oneOf", "anyOf", "allOf"].into_iter().find_map(|key| schema[key].as_array());
     let view = if let Some(several) = several {
         let shown = several.iter().filter(|one| one["type"] != "null").map(kind);
-        EitherOf3::A(shown.enumerate().map(|(at, one)| ((at > 0).then_some(" or "), one)).collect_view())
+        EitherOf3::A(shown.enumerate().map(|(at, one)| ((at > 0).then_some(t!(api_docs.or)), one)).collect_view())
     } else if let Some(words) = schema["enum"].as_array() {
         let words: Vec<String> = words.iter().map(|word| text(word).to_owned()).collect();
         EitherOf3::B(words.into_iter().map(|word| view! { <code>{word}</code> " " }).collect_view())
     } else {
         EitherOf3::C(
             (schema["type"] == "array")
-                .then(|| ("list of ", kind(&schema["items"])))
+                .then(|| (t!(api_docs.list_of), kind(&schema["items"])))
                 .map_or_else(|| plain(schema).into_any(), |list| view! { {list.0} {list.1} }.into_any()),
         )
     };
@@ -65,8 +66,10 @@ pub fn kind(schema: &Value) -> AnyView {
 fn plain(schema: &Value) -> String {
     let types = match &schema["type"] {
         Value::String(one) => one.clone(),
-        Value::Array(several) => several.iter().map(text).filter(|one| *one != "null").collect::<Vec<_>>().join(" or "),
-        _ => "any JSON".to_owned(),
+        Value::Array(several) => {
+            several.iter().map(text).filter(|one| *one != "null").collect::<Vec<_>>().join(t!(api_docs.or))
+        }
+        _ => t!(api_docs.any_json).to_owned(),
     };
     match schema["format"].as_str() {
         Some(format) => format!("{types} ({format})"),

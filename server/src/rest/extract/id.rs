@@ -13,7 +13,7 @@ impl<S: Send + Sync, T: FromStr> FromRequestParts<S> for Id<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
-        let nothing = || Problem::new(&kinds::NOT_FOUND, "nothing has this id");
+        let nothing = || Problem::new(&kinds::NOT_FOUND, t!(problems.unknown_id));
         let Path(text) = Path::<String>::from_request_parts(parts, state).await.map_err(|_| nothing())?;
         text.parse().map(Self).map_err(|_| nothing())
     }
@@ -27,7 +27,7 @@ impl<S: Send + Sync, T: FromStr> FromRequestParts<S> for IdAndNumber<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
-        let nothing = || Problem::new(&kinds::NOT_FOUND, "nothing has this id");
+        let nothing = || Problem::new(&kinds::NOT_FOUND, t!(problems.unknown_id));
         let both = Path::<(String, String)>::from_request_parts(parts, state).await;
         let Path((id, number)) = both.map_err(|_| nothing())?;
         match (id.parse(), number.parse()) {

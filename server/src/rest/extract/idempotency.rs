@@ -40,7 +40,7 @@ impl<S: Send + Sync> FromRequestParts<S> for IdempotencyKey {
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
         let value = parts.headers.get(HEADER).map(|value| value.to_str());
-        let key = value.transpose().map_err(|_| Problem::field(HEADER, "must be plain ASCII text"))?;
+        let key = value.transpose().map_err(|_| Problem::field(HEADER, t!(problems.not_ascii)))?;
         Ok(Self(key.map(str::to_owned)))
     }
 }

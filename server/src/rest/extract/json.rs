@@ -83,8 +83,8 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for JsonWithLog<T> {
 async fn bytes(request: Request) -> Result<Bytes, Problem> {
     let BodyLimit(most) = request.extensions().get::<BodyLimit>().copied().unwrap_or_default();
     whole(request.into_body(), most).await.map_err(|unread| match unread {
-        Unread::TooLarge => Problem::new(&kinds::TOO_LARGE, "the body is larger than this operation allows"),
-        Unread::Broken => Problem::new(&kinds::MALFORMED, "the body is incomplete"),
+        Unread::TooLarge => Problem::new(&kinds::TOO_LARGE, t!(problems.body_too_large)),
+        Unread::Broken => Problem::new(&kinds::MALFORMED, t!(problems.body_incomplete)),
     })
 }
 
@@ -93,7 +93,7 @@ fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     // serde would take a list for an object with its fields in order.
     if bytes.trim_ascii_start().starts_with(b"[") {
-        return Err(Problem::field("body", "must be an object"));
+        return Err(Problem::field("body", t!(problems.not_an_object)));
     }
     let mut json = serde_json::Deserializer::from_slice(bytes);
     let value = serde_path_to_error::deserialize(&mut json).map_err(|error| match error.inner().classify() {
@@ -105,11 +105,11 @@ fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
 }
 
 fn not_json() -> Problem {
-    Problem::new(&kinds::UNSUPPORTED, "send the body as application/json")
+    Problem::new(&kinds::UNSUPPORTED, t!(problems.body_not_sent_as_json))
 }
 
 fn malformed(error: &serde_json::Error) -> Problem {
-    Problem::new(&kinds::MALFORMED, format!("the body isn't valid JSON: {error}"))
+    Problem::new(&kinds::MALFORMED, t!(problems.body_not_json, error))
 }
 
 fn is_json(headers: &HeaderMap) -> bool {

@@ -5,26 +5,26 @@ use std::fmt::Display;
 
 /// What serde and the types call a value, and what people do.
 const KINDS: [(&str, &str); 10] = [
-    ("a string", "text"),
-    ("a sequence", "a list"),
-    ("a map", "an object"),
-    ("a boolean", "true or false"),
-    ("i64", "a whole number"),
-    ("u32", "a whole number, 0 or more"),
-    ("u64", "a whole number, 0 or more"),
-    ("a UUID string", "an id (UUID)"),
-    ("a formatted UUID string", "an id (UUID)"),
-    ("an RFC 3339 formatted date and time string", "a time, such as 2026-01-31T12:00:00Z"),
+    ("a string", t!(problems.a_text)),
+    ("a sequence", t!(problems.a_list)),
+    ("a map", t!(problems.an_object)),
+    ("a boolean", t!(problems.true_or_false)),
+    ("i64", t!(problems.a_whole_number)),
+    ("u32", t!(problems.a_whole_number_from_zero)),
+    ("u64", t!(problems.a_whole_number_from_zero)),
+    ("a UUID string", t!(problems.an_id)),
+    ("a formatted UUID string", t!(problems.an_id)),
+    ("an RFC 3339 formatted date and time string", t!(problems.a_time)),
 ];
 
 /// What the types say of a text that they cannot parse.
 const TEXTS: [(&str, &str); 6] = [
-    ("provided string was not `true` or `false`", "must be true or false"),
-    ("invalid digit found in string", "must be a whole number"),
-    ("cannot parse integer from empty string", "must be a whole number"),
-    ("UUID parsing failed", "must be an id (UUID)"),
-    ("input contains invalid characters", "must be a time, such as 2026-01-31T12:00:00Z"),
-    ("premature end of input", "must be a time, such as 2026-01-31T12:00:00Z"),
+    ("provided string was not `true` or `false`", t!(problems.not_true_or_false)),
+    ("invalid digit found in string", t!(problems.not_a_whole_number)),
+    ("cannot parse integer from empty string", t!(problems.not_a_whole_number)),
+    ("UUID parsing failed", t!(problems.not_an_id)),
+    ("input contains invalid characters", t!(problems.not_a_time)),
+    ("premature end of input", t!(problems.not_a_time)),
 ];
 
 /// The error of one field, from where serde stood and what it said.
@@ -37,14 +37,18 @@ pub fn field_error(path: &str, said: &impl Display) -> FieldErrors {
     let path = if path == "." { "" } else { path };
     if let Some((field, known)) = named(said, "unknown field `") {
         let known = known.trim_start_matches(", expected ").trim_start_matches("one of ").replace(" or ", ", ");
-        let message = if known.contains('`') { format!("is unknown. Known: {known}") } else { "is unknown".to_owned() };
+        let message = if known.contains('`') {
+            t!(problems.unknown_field_among, fields = known)
+        } else {
+            t!(problems.unknown_field).to_owned()
+        };
         return FieldErrors::one(below(path, field), message);
     }
     if let Some((field, _)) = named(said, "missing field `") {
-        return FieldErrors::one(below(path, field), "is required");
+        return FieldErrors::one(below(path, field), t!(problems.required));
     }
     if let Some((field, _)) = named(said, "duplicate field `") {
-        return FieldErrors::one(below(path, field), "appears more than once");
+        return FieldErrors::one(below(path, field), t!(problems.repeated));
     }
     FieldErrors::one(if path.is_empty() { "body" } else { path }, in_words(said))
 }
@@ -67,10 +71,10 @@ fn in_words(said: &str) -> String {
         return (*words).to_owned();
     }
     match said.rsplit_once("expected ") {
-        Some((_, kind)) if kind.starts_with("struct ") => "must be an object".to_owned(),
+        Some((_, kind)) if kind.starts_with("struct ") => t!(problems.not_an_object).to_owned(),
         Some((_, kind)) => {
             let words = KINDS.iter().find(|(theirs, _)| *theirs == kind).map_or(kind, |(_, ours)| ours);
-            format!("must be {}", words.trim_end_matches(" with 1 element"))
+            t!(problems.must_be, kind = words.trim_end_matches(" with 1 element"))
         }
         None => said.to_owned(),
     }

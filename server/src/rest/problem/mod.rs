@@ -92,7 +92,7 @@ impl Problem {
 
 impl From<FieldErrors> for Problem {
     fn from(errors: FieldErrors) -> Self {
-        let mut problem = Self::new(&kinds::INVALID, "some fields aren't valid");
+        let mut problem = Self::new(&kinds::INVALID, t!(problems.some_fields_invalid));
         problem.details.errors = errors.0;
         problem
     }
@@ -104,7 +104,7 @@ impl From<Error> for Problem {
         let mut problem = match &error {
             Error::Internal(cause) => {
                 tracing::error!(%cause, "an internal error");
-                Self::new(kind, "something went wrong on our side. It has been logged")
+                Self::new(kind, t!(problems.went_wrong))
             }
             other => Self::new(kind, other.to_string()),
         };
@@ -119,7 +119,7 @@ impl From<Error> for Problem {
             }
             Error::Invalid(errors) => problem.details.errors = errors.0,
             Error::Unconfirmed(impact) => {
-                problem.details.detail.push_str(": send this answer's `confirm` with it");
+                problem.details.detail.push_str(t!(problems.send_confirm));
                 problem.details.confirm = Some(impact.digest());
                 problem.details.impact = Some(impact);
             }
@@ -195,8 +195,7 @@ pub async fn with_request_id(request: Request, next: Next) -> Response {
 
 /// The answer to what another site sends with a reader's cookie. Behind a proxy that changes `Host`, that can be our own.
 pub fn cross_site(_: ProtectionError) -> Response {
-    let says = "this was sent with a session cookie from another site. If that is this server behind a proxy, set \
-                COUNTERSIGN_PUBLIC_URL to the address in the browser";
+    let says = t!(problems.cookie_from_other_site);
     Problem::new(&kinds::CROSS_SITE, says).into_response()
 }
 

@@ -93,5 +93,5 @@ pub(super) async fn list(
 
 fn number(given: i64) -> Result<u64, Problem> {
     let number = u64::try_from(given).ok().filter(|number| *number > 0);
-    number.ok_or_else(|| Problem::field("number", "must be 1 or more"))
+    number.ok_or_else(|| Problem::field("number", t!(problems.number_range)))
 }

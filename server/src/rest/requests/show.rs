@@ -57,7 +57,7 @@ async fn show(
             let known = requests::KnownState { state: params.known, reviews: params.reviews };
             let longest = Duration::from_secs(seconds);
             if longest > LONGEST_WAIT {
-                return Err(Problem::field("wait", format!("must be 0 to {} seconds", LONGEST_WAIT.as_secs())));
+                return Err(Problem::field("wait", t!(problems.wait_range, most = LONGEST_WAIT.as_secs())));
             }
             requests::wait(&system, &caller, id, known, longest, closing.cancelled()).await?
         }
@@ -77,5 +77,5 @@ async fn payload(
     Id(id): Id<RequestId>,
 ) -> Result<Json<WholePayload>, Problem> {
     let (_, payload) = requests::payload(&system, &caller, id).await?;
-    Ok(Json(payload.ok_or(Error::NotFound("payload"))?.into()))
+    Ok(Json(payload.ok_or(Error::NotFound(t!(problems.payload)))?.into()))
 }

@@ -54,7 +54,7 @@ pub async fn add_passkey(
         id: system.new_id(),
         login,
         factor: Factor::Passkey,
-        name: checked(name, "Passkey")?,
+        name: checked(name, t!(second_factor.passkey_name))?,
         credential: Some(credential),
         key,
         counter: 0,
@@ -96,14 +96,13 @@ pub async fn add_app(
     (secret, code): (&str, &str),
 ) -> Result<Added, Error> {
     let now = system.now();
-    let step = codes::step_of(secret, code, -1, now)?.ok_or_else(|| {
-        Error::field("code", "isn't right. Enter the newest code that the app shows, and check your phone's time")
-    })?;
+    let step = codes::step_of(secret, code, -1, now)?
+        .ok_or_else(|| Error::field("code", t!(second_factor.first_code_wrong)))?;
     let new = Stored {
         id: system.new_id(),
         login,
         factor: Factor::Code,
-        name: checked(name, "Authenticator app")?,
+        name: checked(name, t!(second_factor.app_name))?,
         credential: None,
         key: secret.to_owned(),
         counter: step,
@@ -118,11 +117,11 @@ async fn add(system: &System, proof: Option<Proof>, new: Stored) -> Result<Added
     let known = factors::for_change(&tx, new.login).await?;
     check(proof, !known.is_empty(), system.now())?;
     if known.len() >= MOST {
-        return Err(Error::Conflict(format!("you can have at most {MOST} passkeys and apps. Remove one first")));
+        return Err(Error::Conflict(t!(second_factor.too_many, most = MOST)));
     }
     // The codes of an app that is there twice would work twice.
     if known.iter().any(|own| own.key == new.key) {
-        return Err(Error::Conflict("you added this already".to_owned()));
+        return Err(Error::Conflict(t!(second_factor.already_added).to_owned()));
     }
     factors::insert(&tx, &new).await?;
     let recovery_codes = if known.is_empty() { codes::new_recovery_codes() } else { Vec::new() };

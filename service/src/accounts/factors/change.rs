@@ -28,7 +28,7 @@ pub async fn remove(system: &System, login: LoginId, proof: Option<Proof>, id: U
     let tx = system.store.write().await?;
     let known = factors::for_change(&tx, login).await?;
     check(proof, !known.is_empty(), system.now())?;
-    let gone = known.iter().find(|known| known.id == id).ok_or(Error::NotFound("second factor"))?;
+    let gone = known.iter().find(|known| known.id == id).ok_or(Error::NotFound(t!(errors.second_factor)))?;
     remove_in(&tx, system, gone, Who::Owner).await?;
     if known.len() == 1 {
         factors::replace_recovery_codes(&tx, login, &[]).await?;
@@ -51,7 +51,7 @@ pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
     let email = input::email(&mut errors, "email", email);
     errors.or(())?;
     let tx = system.store.write().await?;
-    let login = logins::by_email(&tx, &email).await?.ok_or(Error::NotFound("account"))?.id;
+    let login = logins::by_email(&tx, &email).await?.ok_or(Error::NotFound(t!(errors.account)))?.id;
     let count = remove_every(&tx, system, login, Who::Administrator).await?;
     tx.commit().await?;
     Ok(count)
@@ -86,7 +86,7 @@ async fn remove_every(tx: &Tx, system: &System, login: LoginId, by: Who) -> Resu
 pub async fn renew_recovery_codes(system: &System, login: LoginId, proof: Option<Proof>) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
     if factors::for_change(&tx, login).await?.is_empty() {
-        return Err(Error::Conflict("add a passkey or an authenticator app first".to_owned()));
+        return Err(Error::Conflict(t!(second_factor.add_one_first).to_owned()));
     }
     check(proof, true, system.now())?;
     let recovery_codes = codes::new_recovery_codes();

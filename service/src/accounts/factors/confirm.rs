@@ -88,7 +88,7 @@ pub async fn prove(system: &System, login: LoginId, answer: Answer<'_>) -> Resul
     wrong_codes::check(&tx, system, login).await?;
     if !factors::take_recovery_code(&tx, login, &codes::fingerprint(code)).await? {
         wrong_codes::note(tx, system, login).await?;
-        return Err(Error::field("code", "isn't one of your recovery codes, or was used before"));
+        return Err(Error::field("code", t!(second_factor.recovery_code_wrong)));
     }
     let left = factors::recovery_codes_left(&tx, login).await?;
     tell(&tx, system, login, Who::Owner, &Happening::RecoveryCodeUsed { left }).await?;
@@ -113,11 +113,11 @@ pub async fn log_in(
     let tx = system.store.write().await?;
     let own = find(&tx, &answer).await?.ok_or_else(unknown)?;
     if !check_passkey(&tx, system, &own, challenge, &answer).await?.verified {
-        return Err(Error::field("passkey", "didn't check who you are. Log in with your password"));
+        return Err(Error::field("passkey", t!(second_factor.passkey_unverified)));
     }
     let login = logins::find(&tx, own.login).await?.ok_or_else(unknown)?;
     if let Some(provider) = provider_of(&tx, system, &login).await? {
-        return Err(Error::field("passkey", format!("isn't enough for your account. Log in with {provider}")));
+        return Err(Error::field("passkey", t!(second_factor.passkey_not_enough, provider)));
     }
     tx.commit().await?;
     let memberships = memberships(system, own.login).await?;
@@ -136,7 +136,7 @@ async fn check_code(tx: &Tx, system: &System, login: LoginId, code: &str) -> Res
             return Ok(Factor::Code);
         }
     }
-    Err(Error::field("code", "isn't right, or was used before. Enter the newest code that your app shows"))
+    Err(Error::field("code", t!(second_factor.code_wrong)))
 }
 
 /// The passkey that answered, unless it says that it's someone else's.
@@ -159,5 +159,5 @@ async fn check_passkey(
 }
 
 fn unknown() -> Error {
-    Error::field("passkey", "isn't known here. Use another one, or log in with your password")
+    Error::field("passkey", t!(second_factor.passkey_unknown))
 }

@@ -102,7 +102,7 @@ fn check(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), 
     if has_factors {
         return Err(Refusal::StepUpRequired.into());
     }
-    Err(Error::field("password", "is required again, because you logged in a while ago"))
+    Err(Error::field("password", t!(second_factor.password_again)))
 }
 
 /// The second factors of a login.

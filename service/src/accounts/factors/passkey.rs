@@ -161,7 +161,7 @@ impl Answer {
 
 /// The answer to everything that is wrong with a passkey: only the browser's own mistakes and forgeries come here.
 pub(super) fn refused() -> Error {
-    Error::field("passkey", "couldn't be checked. Try again")
+    Error::field("passkey", t!(second_factor.passkey_unchecked))
 }
 
 fn bytes<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D::Error> {

@@ -22,8 +22,7 @@ pub(super) async fn check(tx: &Tx, system: &System, login: LoginId) -> Result<()
     if wrong_codes::of_login(tx, login, system.now()).await?.count < MOST {
         return Ok(());
     }
-    let says = "can't be used now, because too many wrong ones were entered in 24 hours. Use a passkey, reset your password, \
-                or try again tomorrow";
+    let says = t!(second_factor.codes_locked);
     Err(Error::field("code", says))
 }
 
@@ -36,7 +35,8 @@ pub(super) async fn note(tx: Tx, system: &System, login: LoginId) -> Result<(), 
     let mut mail_to = None;
     if !wrong_codes::of_login(&tx, login, now).await?.mailed {
         let owner = logins::find(&tx, login).await?.ok_or(Error::Unauthenticated)?;
-        let (title, did) = ("Wrong code entered".to_owned(), "entered a wrong code for your account".to_owned());
+        let (title, did) =
+            (t!(second_factor.wrong_code_title).to_owned(), t!(second_factor.wrong_code_entered).to_owned());
         let about = About::SecondFactor { title, did };
         account_mails::enqueue(&tx, Some(login), &owner.email, &about, now).await?;
         mail_to = Some(owner.email);

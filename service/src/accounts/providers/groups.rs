@@ -111,7 +111,7 @@ impl MemberSync<'_> {
             return Ok(());
         }
         for (id, groups) in known(self.tx, self.organization, self.provider, None).await? {
-            let member = self.roster.member(id).ok_or(Error::NotFound("member"))?;
+            let member = self.roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
             self.settle(member, &applied(&rules, self.provider, member, &groups)).await?;
         }
         Ok(())
@@ -134,7 +134,7 @@ impl MemberSync<'_> {
 
     /// Logs what happened to the member with this name.
     pub(super) async fn log(self, name: &str, happening: Happening) -> Result<(), Error> {
-        events::tell_of(self.tx, self.system, self.organization, Actor::System, format!("member {name}"), happening)
+        events::tell_of(self.tx, self.system, self.organization, Actor::System, t!(subjects.member, name), happening)
             .await
     }
 
@@ -142,7 +142,7 @@ impl MemberSync<'_> {
     pub(super) async fn enrol(self, login: &logins::Login, name: String) -> Result<Member, Error> {
         let Self { tx, system, organization, .. } = self;
         let id = enrol(tx, system, organization, login, &name, [], []).await?;
-        let subject = format!("member {name}");
+        let subject = t!(subjects.member, name);
         events::tell_of(tx, system, organization, Actor::member(id), subject, Happening::MemberJoined).await?;
         Ok(Member {
             id,

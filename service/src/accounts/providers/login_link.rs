@@ -19,7 +19,7 @@ const LASTS: TimeDelta = TimeDelta::minutes(30);
 /// [`Error::Conflict`] where nobody with this address is an active owner.
 pub async fn create(system: &System, email: &str) -> Result<String, Error> {
     let email = email.trim().to_lowercase();
-    let none = || Error::Conflict(format!("no active owner has the email {email}"));
+    let none = || Error::Conflict(t!(single_sign_on.no_such_owner, email));
     let secret = secret::random();
     let tx = system.store.write().await?;
     let login = logins::by_email(&tx, &email).await?.ok_or_else(none)?;
@@ -69,5 +69,5 @@ pub async fn log_in(system: &System, secret: &str) -> Result<SignedIn, Error> {
 }
 
 fn gone() -> Error {
-    Error::NotFound("login link")
+    Error::NotFound(t!(errors.login_link))
 }

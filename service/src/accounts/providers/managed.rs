@@ -91,10 +91,10 @@ impl Managed {
     pub(crate) fn allows(&self, before: &Member, after: &Member, roster: &Roster) -> Result<(), Error> {
         let mut errors = FieldErrors::default();
         if let Some(provider) = self.name(before.id).filter(|_| before.name != after.name) {
-            errors.add("name", format!("can't change, because {provider} manages it. Change it there"));
+            errors.add("name", t!(single_sign_on.name_managed, provider));
         }
         if let Some(provider) = self.deactivated(before.id).filter(|_| after.active && !before.active) {
-            errors.add("active", format!("can't change, because {provider} deactivated them. Reactivate them there"));
+            errors.add("active", t!(single_sign_on.deactivated_there, provider));
         }
         for team in before.teams.symmetric_difference(&after.teams) {
             if let Some(provider) = self.team(before.id, *team) {
@@ -130,5 +130,5 @@ impl Managed {
 }
 
 fn elsewhere(name: &str, provider: &str) -> String {
-    format!("can't change for {name}, because {provider} manages this. Change the groups there")
+    t!(single_sign_on.groups_managed, name, provider)
 }

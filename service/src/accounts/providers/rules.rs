@@ -109,10 +109,10 @@ async fn edit_once(
     let changes = told(system, &before, &after, &roster);
     if !changes.is_empty() {
         let happening = Happening::OrganizationChanged { change: changes.join("; ") };
-        events::tell(&tx, system, caller, "single sign-on".to_owned(), happening).await?;
+        events::tell(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), happening).await?;
     }
     for (id, (settled, provider)) in &moved {
-        let member = roster.member(*id).ok_or(Error::NotFound("member"))?;
+        let member = roster.member(*id).ok_or(Error::NotFound(t!(errors.member)))?;
         MemberSync { tx: &tx, system, organization, provider, roster: &roster }.settle(member, settled).await?;
     }
     bypassed.end_lost(&tx, system, Actor::System).await?;
@@ -150,7 +150,7 @@ fn checked(
         }
         if rules.joining.iter().any(|rule| rule.issuer == issuer && rule.people == people) {
             let field = if matches!(people, Joiners::Group(_)) { "group" } else { "domain" };
-            errors.add(format!("{at}.{field}"), "already has a rule. Remove that one first");
+            errors.add(format!("{at}.{field}"), t!(single_sign_on.already_has_rule));
         }
         rules.joining.push(JoiningRule { issuer, people, role });
     }
@@ -163,14 +163,14 @@ fn checked(
         let field = format!("{at}.orgRoles");
         let roles = wanted.org_roles.iter().filter_map(|text| role_named(&mut errors, &field, text, roster)).collect();
         if wanted.teams.is_empty() && wanted.org_roles.is_empty() {
-            errors.add(format!("{at}.teams"), "needs a team or an org role");
+            errors.add(format!("{at}.teams"), t!(single_sign_on.gives_nothing));
         }
         let Some(issuer) = issuer else { continue };
         if !before.groups.iter().any(|rule| rule.issuer == issuer && rule.group == group) {
             check_groups(&mut errors, &at, system.provider(&issuer), connected);
         }
         if rules.groups.iter().any(|rule| rule.issuer == issuer && rule.group == group) {
-            errors.add(format!("{at}.group"), "already has a rule. Remove that one first");
+            errors.add(format!("{at}.group"), t!(single_sign_on.already_has_rule));
         }
         rules.groups.push(GroupRule { issuer, group, teams, roles });
     }
@@ -199,8 +199,8 @@ pub(super) fn issuer_named<'a>(
     if found.is_none() {
         let names: Vec<_> = known.iter().map(|provider| provider.name.as_str()).collect();
         let says = match names.as_slice() {
-            [] => "isn't set up. Add a provider to the server's configuration".to_owned(),
-            names => format!("must be one of {}", names.join(", ")),
+            [] => t!(single_sign_on.no_provider).to_owned(),
+            names => t!(single_sign_on.unknown_provider, providers = names.join(", ")),
         };
         errors.add(field, says);
     }
@@ -211,12 +211,12 @@ pub(super) fn issuer_named<'a>(
 /// without one, or with another one.
 pub(super) fn role_named(errors: &mut FieldErrors, field: &str, text: &str, roster: &Roster) -> Option<OrgRoleId> {
     if text.trim().is_empty() {
-        errors.add(field, "is required");
+        errors.add(field, t!(errors.required));
         return None;
     }
     match roster.find_role(text).map(|role| role.id) {
         None => errors.add(field, roster.no_role(text)),
-        id if id == grants::owner(roster) => errors.add(field, "can't be owner. Add owners in Settings → Members"),
+        id if id == grants::owner(roster) => errors.add(field, t!(single_sign_on.role_is_owner)),
         id => return id,
     }
     None
@@ -230,13 +230,13 @@ fn joiners(errors: &mut FieldErrors, at: &str, wanted: &JoiningBody) -> Option<J
         (Some(domain), None) => {
             let domain = domain.trim_start_matches('@').to_lowercase();
             if !input::is_email(&format!("a@{domain}")) {
-                errors.add(format!("{at}.domain"), "must be a domain such as example.com");
+                errors.add(format!("{at}.domain"), t!(single_sign_on.not_a_domain));
             }
             Some(Joiners::Domain(domain))
         }
         (None, Some(group)) => Some(Joiners::Group(required_line(errors, &format!("{at}.group"), &group, 255))),
         _ => {
-            errors.add(format!("{at}.domain"), "needs either a domain or a group");
+            errors.add(format!("{at}.domain"), t!(single_sign_on.domain_or_group));
             None
         }
     }
@@ -249,8 +249,7 @@ fn sends_groups(provider: &Provider, connected: &[ScimView]) -> bool {
 
 fn check_groups(errors: &mut FieldErrors, at: &str, provider: Option<&Provider>, connected: &[ScimView]) {
     if let Some(provider) = provider.filter(|provider| !sends_groups(provider, connected)) {
-        let says =
-            format!("can't be used: {} sends no groups. Set its group claim in the configuration", provider.name);
+        let says = t!(single_sign_on.no_group_claim, provider = provider.name);
         errors.add(format!("{at}.group"), says);
     }
 }
@@ -307,20 +306,25 @@ fn told(system: &System, before: &SignOnRules, after: &SignOnRules, roster: &Ros
     let joining = |rule: &JoiningRule| {
         let (provider, role) = (name_of(system, &rule.issuer), roster.role_name(rule.role));
         match &rule.people {
-            Joiners::Domain(domain) => format!("people from {domain} join with {provider} as {role}"),
-            Joiners::Group(group) => format!("the {provider} group {group} joins as {role}"),
+            Joiners::Domain(domain) => t!(single_sign_on.domain_rule, domain, provider, role),
+            Joiners::Group(group) => t!(single_sign_on.joining_group_rule, provider, group, role),
         }
     };
     let group = |rule: &GroupRule| {
         let teams = rule.teams.iter().map(|id| roster.team_name(*id));
         let given: Vec<_> = teams.chain(rule.roles.iter().map(|id| roster.role_name(*id))).collect();
-        format!("the {} group {} gives {}", name_of(system, &rule.issuer), rule.group, given.join(", "))
+        t!(
+            single_sign_on.group_rule,
+            provider = name_of(system, &rule.issuer),
+            group = rule.group,
+            teams_and_roles = given.join(", ")
+        )
     };
     let all = |rules: &SignOnRules| -> Vec<String> {
         rules.joining.iter().map(joining).chain(rules.groups.iter().map(group)).collect()
     };
     let (before, after) = (all(before), all(after));
-    let added = after.iter().filter(|rule| !before.contains(rule)).map(|rule| format!("added the rule: {rule}"));
-    let removed = before.iter().filter(|rule| !after.contains(rule)).map(|rule| format!("removed the rule: {rule}"));
+    let added = after.iter().filter(|rule| !before.contains(rule)).map(|rule| t!(single_sign_on.added_rule, rule));
+    let removed = before.iter().filter(|rule| !after.contains(rule)).map(|rule| t!(single_sign_on.removed_rule, rule));
     added.chain(removed).collect()
 }

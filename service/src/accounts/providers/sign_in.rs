@@ -51,7 +51,7 @@ pub async fn sign_in(
     invitation: Option<&str>,
     holder: Option<LoginId>,
 ) -> Result<SignedIn, Error> {
-    let provider = system.provider(&identity.issuer).ok_or(Error::NotFound("provider"))?;
+    let provider = system.provider(&identity.issuer).ok_or(Error::NotFound(t!(errors.provider)))?;
     identity.email = identity.email.trim().to_lowercase();
     check(provider, &identity)?;
     undisturbed(|| sign_in_once(system, provider, &identity, invitation, holder)).await
@@ -61,14 +61,14 @@ pub async fn sign_in(
 fn check(provider: &Provider, Identity { email, is_verified, .. }: &Identity) -> Result<(), Error> {
     let name = &provider.name;
     if email.is_empty() {
-        return Err(Error::Conflict(format!("{name} didn't send your email address. Ask an admin to allow it there")));
+        return Err(Error::Conflict(t!(single_sign_on.no_email, provider = name)));
     }
     if !input::is_email(email) || !is_verified {
-        let says = format!("{name} hasn't verified the address {email}. Verify it there, then try again");
+        let says = t!(single_sign_on.email_unverified, provider = name, email);
         return Err(Error::Conflict(says));
     }
     let Some(domain) = provider.refused_domain(email) else { return Ok(()) };
-    Err(Error::Conflict(format!("people from {domain} can't log in with {name} here. Use another account")))
+    Err(Error::Conflict(t!(single_sign_on.domain_not_allowed, domain, provider = name)))
 }
 
 async fn sign_in_once(
@@ -102,15 +102,17 @@ async fn sign_in_once(
     let mut memberships = members::memberships(&tx, login.id).await?;
     let Some(first) = memberships.first().map(|held| held.organization.id) else {
         let email = &identity.email;
-        let help =
-            if logins::members(&tx, login.id).await?.is_empty() { "for an invitation" } else { "to reactivate you" };
-        let says = format!("no organization here has {email} as an active member. Ask an admin {help}");
+        let says = if logins::members(&tx, login.id).await?.is_empty() {
+            t!(single_sign_on.not_invited, email)
+        } else {
+            t!(single_sign_on.not_active, email)
+        };
         return Err(Error::Conflict(says));
     };
     // Whoever writes to several organizations locks them in the same order.
     memberships.sort_by_key(|held| held.organization.id);
     for held in memberships.iter().filter(|_| is_linked_now) {
-        let (actor, subject) = (Actor::member(held.member), format!("member {}", held.name));
+        let (actor, subject) = (Actor::member(held.member), t!(subjects.member, name = held.name));
         let happening = Happening::ProviderLinked { provider: provider.name.clone() };
         events::tell_of(&tx, system, held.organization.id, actor, subject, happening).await?;
     }
@@ -163,8 +165,7 @@ async fn login_of(
     };
     if providers::of_login(tx, login.id).await?.iter().any(|other| other.issuer == provider.issuer) {
         let name = &provider.name;
-        let says =
-            format!("another {name} account is already linked to {email}. The server's administrator can unlink it");
+        let says = t!(single_sign_on.other_account_linked, provider = name, email);
         return Err(Error::Conflict(says));
     }
     providers::link(tx, &link(login.id)).await?;
@@ -182,8 +183,7 @@ async fn login_of(
 async fn claim(tx: &Tx, system: &System, provider: &Provider, login: &Login) -> Result<(), Error> {
     if password::works(system, login) {
         let (email, name) = (&login.email, &provider.name);
-        let says =
-            format!("{email} already has an account here. Log in with its password, and link {name} in your account");
+        let says = t!(single_sign_on.link_first, email, provider = name);
         return Err(Error::Conflict(says));
     }
     logins::set_password(tx, login, "").await?;
@@ -206,7 +206,7 @@ async fn bring_up_to_date(sync: MemberSync<'_>, identity: &Identity, login: &Log
         return Ok(());
     }
     if let Some(id) = member {
-        let member = sync.roster.member(id).ok_or(Error::NotFound("member"))?;
+        let member = sync.roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
         return sync.follow_groups(member, member).await;
     }
     let person = Described { issuer: &identity.issuer, email: &identity.email, groups: identity.groups.as_ref() };

@@ -11,7 +11,7 @@ use governance::event::{Actor, Happening};
 /// [`Error::Conflict`] where none is linked.
 pub async fn unlink(system: &System, email: &str) -> Result<(), Error> {
     let email = email.trim().to_lowercase();
-    let none = || Error::Conflict(format!("no provider account is linked to {email}"));
+    let none = || Error::Conflict(t!(single_sign_on.nothing_linked, email));
     let tx = system.store.write().await?;
     let login = logins::by_email(&tx, &email).await?.ok_or_else(none)?;
     if !providers::unlink(&tx, login.id).await? {

@@ -23,15 +23,15 @@ use governance::wire::accounts::PasswordLink;
 /// [`Error::NotFound`]; [`Error::Conflict`] for oneself, for someone deactivated, where the login belongs to another
 /// organization, too, for someone who has a provider and no password, and where passwords are turned off.
 pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<PasswordLink, Error> {
-    caller.in_person("create password links")?;
+    caller.in_person(t!(errors.create_password_links))?;
     password::allowed(system)?;
     let tx = system.store.write().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
-    let name = roster.member(id).ok_or(Error::NotFound("member"))?.name.clone();
+    let name = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?.name.clone();
     if id == caller.member {
-        return Err(Error::Conflict("you can change your own password in your account".to_owned()));
+        return Err(Error::Conflict(t!(accounts.link_for_yourself).to_owned()));
     }
     let login = logins::of_member(&tx, id).await?;
     permitted(&tx, system, (caller.organization, &roster), caller.member, id, &login).await?;
@@ -48,7 +48,8 @@ pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<
 pub async fn link_by_administrator(system: &System, email: &str) -> Result<PasswordLink, Error> {
     password::allowed(system)?;
     let tx = system.store.write().await?;
-    let login = logins::by_email(&tx, &email.trim().to_lowercase()).await?.ok_or(Error::NotFound("account"))?.id;
+    let login =
+        logins::by_email(&tx, &email.trim().to_lowercase()).await?.ok_or(Error::NotFound(t!(errors.account)))?.id;
     for (organization, member, name) in logins::members(&tx, login).await? {
         tell(&tx, system, organization, Actor::System, (member, name)).await?;
     }
@@ -88,16 +89,15 @@ async fn permitted(
     login: &Login,
 ) -> Result<(), Error> {
     let Some(member) = roster.active(of) else {
-        return Err(Error::Conflict("this member is deactivated. Reactivate them first".to_owned()));
+        return Err(Error::Conflict(t!(accounts.link_for_deactivated).to_owned()));
     };
     grants::may_grant(roster, by, &member.roles)?;
     if logins::is_elsewhere(tx, login.id, organization).await? {
-        let says = "this login also belongs to another organization, so you can't reset its password. They can do it \
-                    by email, or the server's administrator can help";
+        let says = t!(accounts.link_for_shared_login);
         return Err(Error::Conflict(says.to_owned()));
     }
     if let Some(provider) = provider_of(tx, system, login).await? {
-        let says = format!("{} logs in with {provider}, and has no password to reset", member.name);
+        let says = t!(accounts.link_without_password, name = member.name, provider);
         return Err(Error::Conflict(says));
     }
     Ok(())

@@ -22,7 +22,7 @@ use std::net::IpAddr;
 pub async fn request(system: &System, email: &str, from: IpAddr) -> Result<(), Error> {
     password::allowed(system)?;
     if system.mail_from().is_none() {
-        return Err(Error::Conflict("this server sends no email. Ask an admin of your organization".to_owned()));
+        return Err(Error::Conflict(t!(accounts.reset_needs_mail).to_owned()));
     }
     let mut errors = FieldErrors::default();
     let email = input::email(&mut errors, "email", email);

@@ -36,7 +36,7 @@ pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Re
     let tx = system.store.write().await?;
     let (link, login) = standing(&tx, system, secret).await?;
     if !logins::set_password(&tx, &login, &hash).await? {
-        return Err(Error::Conflict("the password was just changed. Log in with the new one".to_owned()));
+        return Err(Error::Conflict(t!(accounts.password_just_reset).to_owned()));
     }
     account_links::delete_of(&tx, login.id).await?;
     sessions::delete_of(&tx, login.id, None).await?;
@@ -49,7 +49,7 @@ pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Re
 
 /// The link with this secret and its login, if it still works.
 async fn standing(tx: &Tx, system: &System, secret: &str) -> Result<(Link, Login), Error> {
-    let gone = || Error::NotFound("password link");
+    let gone = || Error::NotFound(t!(errors.password_link));
     let hash = secret::fingerprint(secret);
     let link = account_links::find(tx, Purpose::Password, &hash, system.now()).await?.ok_or_else(gone)?;
     let login = logins::find(tx, link.login).await?.ok_or_else(gone)?;

@@ -106,10 +106,7 @@ impl Proof {
         let signed = audit::newest_signed_by(tx, organization, key.public().id(), count).await?;
         let Some(head) = signed.ok().flatten() else { return Err(Unsound::Fault(broken).into()) };
         let last = audit::last_sequence(tx, organization).await?;
-        let beyond = format!(
-            "the server says that the log has events up to #{last}, but is only signed up to #{}, and was changed: {}",
-            head.sequence, broken.says
-        );
+        let beyond = t!(audit.signed_only_up_to, last, signed = head.sequence, fault = broken.says);
         Ok(End { key, head, beyond: Some(beyond) })
     }
 }

@@ -144,7 +144,7 @@ pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Fo
         filter: says.clone(),
         through: u64::try_from(through).map_err(Error::internal)?,
     };
-    tell(&tx, system, caller, "audit log".to_owned(), exported).await?;
+    tell(&tx, system, caller, t!(subjects.audit_log).to_owned(), exported).await?;
     let (writer, through): (Box<dyn Writer>, i64) = match proof {
         None => (Box::new(csv::Csv::new(scene, criteria)), through),
         Some(proof) => {

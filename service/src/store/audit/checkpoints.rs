@@ -114,7 +114,7 @@ fn checkpoint(row: table::Model) -> Result<Checkpoint, Fault> {
         })
     };
     read().ok_or_else(|| {
-        let says = format!("The checkpoint for #{sequence} can't be read");
+        let says = t!(audit.checkpoint_unreadable, sequence);
         Fault { sequence, kind: FaultKind::ForgedCheckpoint, says }
     })
 }

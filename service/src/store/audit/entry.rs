@@ -23,13 +23,13 @@ struct Stored {
 pub fn entry(event: &events::Model) -> Result<SealedEntry, Fault> {
     let sequence = u64::try_from(event.sequence).unwrap_or_default();
     let edited = |says: String| Fault { sequence, kind: FaultKind::Edited, says };
-    let stored: Stored = serde_json::from_str(&event.happening)
-        .map_err(|error| edited(format!("Event #{sequence} can't be read: {error}")))?;
+    let stored: Stored =
+        serde_json::from_str(&event.happening).map_err(|error| edited(t!(audit.event_unreadable, sequence, error)))?;
     if stored.kind != event.kind {
         let Stored { kind, .. } = stored;
-        return Err(edited(format!("#{sequence} has the kind `{}`, but contains `{kind}`", event.kind)));
+        return Err(edited(t!(audit.kind_differs, sequence, stored = event.kind, contained = kind)));
     }
-    let seal = seal(event).map_err(|why| edited(format!("What proves #{sequence} can't be read: {why}")))?;
+    let seal = seal(event).map_err(|why| edited(t!(audit.proof_unreadable, sequence, why)))?;
     let target = Target {
         project: event.project_id.map(ProjectId),
         environment: event.environment_id.map(EnvironmentId),
@@ -57,9 +57,9 @@ pub fn entry(event: &events::Model) -> Result<SealedEntry, Fault> {
 fn seal(event: &events::Model) -> Result<Seal, String> {
     match (&event.salt, &event.erased) {
         (None, None) => Ok(Seal::Plain),
-        (Some(salt), None) => salt.parse().map(Seal::Salted).map_err(|bad| format!("the salt {bad}")),
+        (Some(salt), None) => salt.parse().map(Seal::Salted).map_err(|bad| t!(audit.salt_invalid, error = bad)),
         (None, Some(erased)) => serde_json::from_str(erased).map(Seal::Erased).map_err(|bad| bad.to_string()),
-        (Some(_), Some(_)) => Err("erased words have no salt".to_owned()),
+        (Some(_), Some(_)) => Err(t!(audit.erased_with_salt).to_owned()),
     }
 }
 
@@ -70,7 +70,7 @@ fn seal(event: &events::Model) -> Result<Seal, String> {
 pub fn row(event: &events::Model) -> Result<Row, Fault> {
     let entry = entry(event)?;
     let hash: Hash = event.hash.parse().map_err(|error| {
-        let says = format!("The hash of #{} {error}", entry.sequence);
+        let says = t!(audit.hash_invalid, sequence = entry.sequence, error);
         Fault { sequence: entry.sequence, kind: FaultKind::Edited, says }
     })?;
     Ok((entry, hash))

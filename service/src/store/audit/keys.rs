@@ -42,17 +42,17 @@ pub async fn kept_key(tx: &Tx) -> Result<Result<Option<SigningKey>, String>, Err
     let kept = audit_keys::Column::Place.eq(Place::Database.word());
     let Some(row) = audit_keys::Entity::find().filter(kept).one(&**tx).await? else { return Ok(Ok(None)) };
     let Some(text) = row.secret.filter(|secret| !secret.is_empty()) else {
-        return Ok(Err(format!("the secret of key {} is no longer in the database", row.id)));
+        return Ok(Err(t!(audit.secret_gone, id = row.id)));
     };
     let mut secret = [0; 32];
     if hex::decode_to_slice(text, &mut secret).is_err() {
-        return Ok(Err(format!("the secret of key {} in the database can't be read", row.id)));
+        return Ok(Err(t!(audit.secret_unreadable, id = row.id)));
     }
     let key = SigningKey::from_bytes(&secret);
     Ok(if key.public().id().to_string() == row.id {
         Ok(Some(key))
     } else {
-        Err(format!("the secret in the database belongs to another key than {}", row.id))
+        Err(t!(audit.secret_of_other_key, id = row.id))
     })
 }
 

@@ -45,7 +45,7 @@ pub async fn rows_after(
 /// Reads a row that should be the event `next`.
 fn read(found: &QueryResult, next: u64) -> Result<Row, Fault> {
     let event = events::Model::from_query_result(found, "").map_err(|error| {
-        let says = format!("A column of #{next} has an invalid value: {error}");
+        let says = t!(audit.column_invalid, sequence = next, error);
         Fault { sequence: next, kind: FaultKind::Unreadable, says }
     })?;
     row(&event)
@@ -95,5 +95,5 @@ pub async fn event_count(tx: &Tx, organization: OrganizationId) -> Result<u64, E
         .into_tuple()
         .one(&**tx)
         .await?;
-    count.ok_or(Error::NotFound("organization"))?.try_into().map_err(Error::internal)
+    count.ok_or(Error::NotFound(t!(errors.organization)))?.try_into().map_err(Error::internal)
 }

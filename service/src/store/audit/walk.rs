@@ -35,7 +35,7 @@ impl From<Error> for Unsound {
 impl From<Unsound> for Error {
     fn from(unsound: Unsound) -> Self {
         match unsound {
-            Unsound::Fault(fault) => Self::Conflict(format!("the audit log was changed, so it isn't signed: {fault}")),
+            Unsound::Fault(fault) => Self::Conflict(t!(audit.changed_so_unsigned, fault)),
             Unsound::Error(error) => error,
         }
     }
@@ -177,10 +177,7 @@ async fn stands(tx: &Tx, organization: OrganizationId, sequence: u64, hash: Hash
 
 /// The hashes fit in themselves, but not what was verified earlier.
 fn rewritten(first: u64, verified: u64) -> Fault {
-    let says = format!(
-        "The log was rewritten. #{verified} doesn't have the hash that it had before. The change is among \
-         #{first} to #{verified}"
-    );
+    let says = t!(audit.rewritten, verified, first);
     Fault { sequence: first, kind: FaultKind::CheckpointMismatch, says }
 }
 

@@ -24,7 +24,7 @@ pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Sessio
 /// [`Error::NotFound`], also for another organization's.
 pub async fn read(tx: &Tx, organization: OrganizationId, id: BreakGlassSessionId) -> Result<StoredSession, Error> {
     let row = of(organization).filter(C::Id.eq(id.0)).one(&**tx).await?;
-    kept(tx, row.into_iter().collect()).await?.pop().ok_or(Error::NotFound("break-glass session"))
+    kept(tx, row.into_iter().collect()).await?.pop().ok_or(Error::NotFound(t!(errors.break_glass_session)))
 }
 
 /// The session that a request asked for, if it became one.
@@ -129,7 +129,7 @@ pub async fn end(tx: &Tx, organization: OrganizationId, step: &Step) -> Result<(
         .exec(&**tx)
         .await?;
     if changed.rows_affected != 1 {
-        return Err(Error::Conflict("this break-glass session has just ended".to_owned()));
+        return Err(Error::Conflict(t!(break_glass.just_ended).to_owned()));
     }
     events::append(tx, organization, step.events()).await.map(drop)
 }

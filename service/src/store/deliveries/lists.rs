@@ -37,5 +37,5 @@ pub async fn list(
 /// [`Error::NotFound`] also for another organization's.
 pub async fn show(tx: &Tx, organization: OrganizationId, id: DeliveryId) -> Result<Delivery, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
-    of_row(query.one(&**tx).await?.ok_or(Error::NotFound("delivery"))?)
+    of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.delivery)))?)
 }

@@ -152,5 +152,5 @@ pub(super) async fn snapshot_for_change(tx: &Tx, id: OrganizationId, hold: bool)
 
 async fn row(tx: &Tx, id: OrganizationId) -> Result<rows::Model, Error> {
     let row = rows::Entity::find_by_id(id.0).one(&**tx).await?;
-    row.ok_or(Error::NotFound("organization"))
+    row.ok_or(Error::NotFound(t!(errors.organization)))
 }

@@ -74,7 +74,7 @@ pub async fn give_up(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(FAILED))
         .col_expr(C::NextAt, Expr::value(None::<Timestamp>))
-        .col_expr(C::LastError, Expr::value("not sent in time"))
+        .col_expr(C::LastError, Expr::value(t!(webhooks.mail_too_late)))
         .filter(C::State.eq(WAITING))
         .filter(C::NextAt.lt(before))
         .exec(&**tx)

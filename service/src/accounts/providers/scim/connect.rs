@@ -29,7 +29,7 @@ pub async fn connect(
 ) -> Result<ScimToken, Error> {
     let (tx, roster) = as_owner(system, caller).await?;
     if recall(&tx, caller, key).await?.is_some() {
-        return Err(Error::Conflict("this Idempotency-Key already created a token. It was shown only once".to_owned()));
+        return Err(Error::Conflict(t!(single_sign_on.token_already_created).to_owned()));
     }
     let mut errors = FieldErrors::default();
     let issuer = issuer_named(&mut errors, "provider", body.provider.as_deref(), system, iter::empty());
@@ -37,12 +37,11 @@ pub async fn connect(
     let (issuer, role) = issuer.zip(role).ok_or(errors)?;
 
     let organization = caller.organization;
-    let (id, did) = match connections::find(&tx, organization, &issuer).await? {
-        Some(before) => (before.id, "replaced the SCIM token of"),
-        None => (system.new_id(), "turned on SCIM for"),
+    let (provider, role_name) = (name_of(system, &issuer), roster.role_name(role));
+    let (id, change) = match connections::find(&tx, organization, &issuer).await? {
+        Some(before) => (before.id, t!(single_sign_on.replaced_scim_token, provider, role = role_name)),
+        None => (system.new_id(), t!(single_sign_on.turned_on_scim, provider, role = role_name)),
     };
-    let change =
-        format!("{did} {}, with the role {} for new members", name_of(system, &issuer), roster.role_name(role));
     let secret = tokens::new_secret();
     let secret_hash = secret::fingerprint(&secret);
     connections::save(&tx, Connection { id, organization, issuer, role, secret_hash, last_used_at: None }).await?;
@@ -62,21 +61,22 @@ pub async fn disconnect(system: &System, caller: &Caller, provider: Option<&str>
     let mut errors = FieldErrors::default();
     let issuer = issuer_named(&mut errors, "provider", provider, system, all.iter().map(|one| one.issuer.as_str()));
     let issuer = issuer.ok_or(errors)?;
-    let connection = all.iter().find(|one| one.issuer == issuer).ok_or(Error::NotFound("SCIM token"))?;
+    let connection = all.iter().find(|one| one.issuer == issuer).ok_or(Error::NotFound(t!(errors.scim_token)))?;
     connections::delete(&tx, connection.id).await?;
-    finish(tx, system, caller, format!("turned off SCIM for {}", name_of(system, &issuer))).await
+    finish(tx, system, caller, t!(single_sign_on.turned_off_scim, provider = name_of(system, &issuer))).await
 }
 
 async fn as_owner(system: &System, caller: &Caller) -> Result<(Tx, Roster), Error> {
     let tx = system.store.write().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
-    caller.in_person("set up SCIM")?;
+    caller.in_person(t!(errors.set_up_scim))?;
     let roster = facts::load_for_change(&tx, caller.organization).await?.roster;
     if grants::is_owner(&roster, caller.member) { Ok((tx, roster)) } else { Err(Error::OwnersOnly) }
 }
 
 async fn finish(tx: Tx, system: &System, caller: &Caller, change: String) -> Result<(), Error> {
-    events::tell(&tx, system, caller, "single sign-on".to_owned(), Happening::OrganizationChanged { change }).await?;
+    let happening = Happening::OrganizationChanged { change };
+    events::tell(&tx, system, caller, t!(subjects.single_sign_on).to_owned(), happening).await?;
     tx.commit().await
 }
 

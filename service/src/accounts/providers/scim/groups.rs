@@ -73,7 +73,7 @@ pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Er
 
 async fn load(change: &Change<'_>, id: Uuid) -> Result<Resource<Group>, Error> {
     let mut found = groups::find(&change.tx, change.client.connection.id, Lookup::Id(id), WithUsers::All).await?;
-    found.pop().ok_or(Error::NotFound("group"))
+    found.pop().ok_or(Error::NotFound(t!(errors.group)))
 }
 
 async fn save(change: Change<'_>, before: &Group, mut group: Resource<Group>) -> Result<Resource<Group>, Error> {
@@ -82,7 +82,7 @@ async fn save(change: Change<'_>, before: &Group, mut group: Resource<Group>) ->
     let Group { display_name: name, users: wanted, .. } = &mut group.attributes;
     if groups::find(tx, connection, Lookup::Name(name), WithUsers::None).await?.iter().any(|other| other.id != group.id)
     {
-        return Err(Error::Conflict(format!("another group has the displayName {name}")));
+        return Err(Error::Conflict(t!(single_sign_on.group_name_taken, name)));
     }
     let joining = users::with_ids(tx, connection, &(&*wanted - &before.users)).await?;
     wanted.retain(|user| before.users.contains(user));
@@ -101,8 +101,8 @@ async fn rename_in_rules(change: &Change<'_>, from: &str, to: &str) -> Result<()
         return Ok(());
     }
     providers::set_rules(tx, organization, &rules).await?;
-    let change = format!("updated the rule for the {} group {from}, which is now called {to}", provider.name);
-    let (subject, happening) = ("single sign-on".to_owned(), Happening::OrganizationChanged { change });
+    let change = t!(single_sign_on.renamed_group, provider = provider.name, from, to);
+    let (subject, happening) = (t!(subjects.single_sign_on).to_owned(), Happening::OrganizationChanged { change });
     events::tell_of(tx, system, organization, Actor::System, subject, happening).await
 }
 

@@ -44,7 +44,7 @@ pub(super) async fn follow(sync: MemberSync<'_>, connection: &Connection, user: 
     let mut wanted = member.clone();
     if !member.active && before.deactivated && !removals::is_deactivated(sync.tx, member.id).await? {
         members::update(sync.tx, member.id, &member.name, true).await?;
-        sync.log_change(&member.name, format!("restored {}'s access", member.name)).await?;
+        sync.log_change(&member.name, t!(single_sign_on.restored_access, name = member.name)).await?;
         sync.log(&member.name, Happening::MemberReactivated).await?;
         // Only owners make owners.
         if grants::owner(sync.roster).is_some_and(|owner| wanted.roles.remove(&owner)) {
@@ -121,9 +121,7 @@ pub(in crate::accounts) async fn at_invitation(
     for connection in connections::of_organization(tx, organization).await? {
         let Some(user) = users::by_email(tx, connection.id, email).await? else { continue };
         if !user.active {
-            return Err(Error::Conflict(format!(
-                "{email} is deactivated at this organization's provider. Ask an admin"
-            )));
+            return Err(Error::Conflict(t!(single_sign_on.deactivated_at_provider, email)));
         }
         users::save(tx, connection.id, &StoredUser { member: user.member.or(Some(member)), ..user }).await?;
     }
@@ -134,7 +132,7 @@ pub(in crate::accounts) async fn at_invitation(
 async fn member_with(sync: MemberSync<'_>, connection: &Connection, email: &str) -> Result<Option<MemberId>, Error> {
     if let Some(member) = sync.roster.members().find(|member| member.email == email) {
         if users::of_member(sync.tx, connection.id, member.id).await?.is_some() {
-            return Err(Error::Conflict(format!("the member with the email address {email} belongs to another user")));
+            return Err(Error::Conflict(t!(single_sign_on.member_of_other_user, email)));
         }
         return Ok(Some(member.id));
     }
@@ -149,7 +147,7 @@ async fn revoke_invitations(sync: MemberSync<'_>, email: &str) -> Result<(), Err
     let waiting = invitations::waiting(tx, organization, system.now()).await?;
     let Some(invitation) = waiting.into_iter().find(|invitation| invitation.email == email) else { return Ok(()) };
     invitations::revoke(tx, invitation.id, system.now()).await?;
-    let subject = format!("invitation for {email}");
+    let subject = t!(subjects.invitation, email);
     events::tell_of(tx, system, organization, Actor::System, subject, Happening::InvitationRevoked).await
 }
 
@@ -169,7 +167,7 @@ async fn join(
         logins::insert(sync.tx, &login, sync.system.now()).await?;
         login
     };
-    sync.log_change(&name, format!("gave {name} access")).await?;
+    sync.log_change(&name, t!(single_sign_on.gave_access, name)).await?;
     let new = sync.enrol(&login, name).await?;
     user.member = Some(new.id);
     users::save(sync.tx, connection.id, user).await?;
@@ -180,7 +178,7 @@ async fn join(
 async fn rename(sync: MemberSync<'_>, member: &Member, user: &User) -> Result<Member, Error> {
     let Some(name) = user.member_name().filter(|name| *name != member.name) else { return Ok(member.clone()) };
     members::update(sync.tx, member.id, &name, member.active).await?;
-    sync.log_change(&name, format!("renamed {} to {name}", member.name)).await?;
+    sync.log_change(&name, t!(subjects.renamed, before = member.name, after = name)).await?;
     Ok(Member { name, ..member.clone() })
 }
 
@@ -203,7 +201,7 @@ async fn correct_address(sync: MemberSync<'_>, user: &mut StoredUser, email: &st
         return deactivate(sync, member).await;
     }
     logins::change_email(tx, login.id, email, None).await?;
-    sync.log_change(&member.name, format!("changed the email address from {} to {email}", member.email)).await
+    sync.log_change(&member.name, t!(subjects.changed_email, before = member.email, after = email)).await
 }
 
 /// Takes from a member all that their groups gave.
@@ -219,14 +217,13 @@ async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> 
     let MemberSync { tx, system, organization, roster, .. } = sync;
     let Member { id, name, .. } = member;
     if grants::is_last_owner(roster, *id) {
-        let says =
-            format!("must stay true: {name} is the last active owner. Make someone else an owner in Countersign first");
+        let says = t!(single_sign_on.last_owner, name);
         return Err(Error::field("active", says));
     }
     removals::edit(tx, *id, &sync.provider.issuer, |theirs| theirs.deactivated = true).await?;
     if member.active {
         members::update(tx, *id, name, false).await?;
-        sync.log_change(name, format!("removed {name}'s access")).await?;
+        sync.log_change(name, t!(single_sign_on.removed_access, name)).await?;
         sync.log(name, Happening::MemberDeactivated).await?;
         delegations::end_of_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
@@ -243,7 +240,7 @@ async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> 
 /// Ends the sessions and API tokens of a member who can't be deactivated because they're the last owner, and logs the attempt.
 pub(super) async fn log_out_last_owner(sync: MemberSync<'_>, id: MemberId) -> Result<(), Error> {
     let name = sync.roster.member_name(id);
-    let change = format!("logged {name} out, but couldn't deactivate the last active owner");
+    let change = t!(single_sign_on.logged_out_last_owner, name);
     sync.log_change(name, change).await?;
     revoke_tokens(sync, id).await?;
     let login = logins::of_member(sync.tx, id).await?.id;
@@ -254,7 +251,7 @@ async fn revoke_tokens(sync: MemberSync<'_>, member: MemberId) -> Result<(), Err
     let MemberSync { tx, system, organization, .. } = sync;
     for token in tokens::usable_of(tx, organization, member, system.now()).await? {
         tokens::revoke(tx, token.id, system.now()).await?;
-        let subject = format!("token {}", token.name);
+        let subject = t!(subjects.token, name = token.name);
         events::tell_of(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
     }
     Ok(())

@@ -72,7 +72,10 @@ pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Er
 }
 
 async fn load(change: &Change<'_>, id: Uuid) -> Result<StoredUser, Error> {
-    users::find(&change.tx, change.client.connection.id, Lookup::Id(id)).await?.pop().ok_or(Error::NotFound("user"))
+    users::find(&change.tx, change.client.connection.id, Lookup::Id(id))
+        .await?
+        .pop()
+        .ok_or(Error::NotFound(t!(errors.user)))
 }
 
 async fn save(change: Change<'_>, before: Option<&StoredUser>, mut user: StoredUser) -> Result<Resource<User>, Error> {
@@ -112,18 +115,18 @@ async fn check(change: &Change<'_>, user: &StoredUser) -> Result<(), Error> {
     let Resource { id, attributes, .. } = &user.resource;
     let (mut errors, email) = (attributes.errors(), attributes.email());
     if !input::is_email(&email) {
-        errors.add("emails", "must contain a valid email address, unless userName is one");
+        errors.add("emails", t!(single_sign_on.needs_email));
     } else if let Some(domain) = provider.refused_domain(&email).filter(|_| user.active) {
-        errors.add("emails", format!("can't be at {domain}, which isn't an email domain of {} here", provider.name));
+        errors.add("emails", t!(single_sign_on.email_at_other_domain, domain, provider = provider.name));
     }
     errors.or(())?;
     let is_other = |other: StoredUser| other.resource.id != *id;
     let name = &attributes.user_name;
     if users::find(&change.tx, connection.id, Lookup::Name(name)).await?.pop().is_some_and(is_other) {
-        return Err(Error::Conflict(format!("another user has the userName {name}")));
+        return Err(Error::Conflict(t!(single_sign_on.user_name_taken, name)));
     }
     if users::by_email(&change.tx, connection.id, &email).await?.is_some_and(is_other) {
-        return Err(Error::Conflict(format!("another user has the email address {email}")));
+        return Err(Error::Conflict(t!(single_sign_on.user_email_taken, email)));
     }
     Ok(())
 }

@@ -9,6 +9,7 @@ use quote::quote;
 pub fn with_texts(markup: TokenStream) -> Result<TokenStream, String> {
     let tokens: Vec<TokenTree> = markup.into_iter().collect();
     let (mut written, mut rest) = (TokenStream::new(), tokens.as_slice());
+    let mut open_tags = 0_usize;
     while let [first, after @ ..] = rest {
         // The value of an attribute needs no braces.
         if let Some(call) = rest.get(..3).map(|call| called("t", call)).transpose()?.flatten() {
@@ -16,13 +17,16 @@ pub fn with_texts(markup: TokenStream) -> Result<TokenStream, String> {
             rest = &rest[3..];
             continue;
         }
-        written.extend(in_braces(first)?.unwrap_or_else(|| quote!(#first)));
+        open_tags = (open_tags + usize::from(is(first, '<'))).saturating_sub(usize::from(is(first, '>')));
+        // Within a tag, braces can be those of an `if`.
+        let child = if open_tags == 0 { in_braces(first)? } else { None };
+        written.extend(child.unwrap_or_else(|| quote!(#first)));
         rest = after;
     }
     Ok(written)
 }
 
-/// What stands for `{t!(…)}` or `{rich!(…)}`.
+/// What stands for the child `{t!(…)}` or `{rich!(…)}`.
 fn in_braces(token: &TokenTree) -> Result<Option<TokenStream>, String> {
     let TokenTree::Group(group) = token else { return Ok(None) };
     if group.delimiter() != Delimiter::Brace {

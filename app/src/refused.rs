@@ -38,22 +38,22 @@ impl Refused {
 
     /// Fields to mend (422). Add them with [`Refused::field`].
     pub fn invalid() -> Self {
-        Self::new(422, "Please check the marked fields.")
+        Self::new(422, t!(problems.invalid))
     }
 
     /// Nothing there that the caller may see (404).
     pub fn not_found() -> Self {
-        Self::new(404, "Page not found, or you don't have access.")
+        Self::new(404, t!(problems.not_found))
     }
 
     /// Nobody is signed in (401): pages and plain forms lead to the login page.
     pub fn unauthenticated() -> Self {
-        Self::new(401, "Please log in.")
+        Self::new(401, t!(problems.logged_out))
     }
 
     /// Our fault (500). What went wrong is logged, never shown.
     pub fn internal() -> Self {
-        Self::new(500, "Something went wrong on our side. It has been logged. Please try again.")
+        Self::new(500, t!(problems.internal))
     }
 
     /// Adds a sentence to one field.
@@ -76,11 +76,9 @@ impl FromServerFnError for Refused {
     fn from_server_fn_error(error: ServerFnErrorErr) -> Self {
         match error {
             ServerFnErrorErr::Args(_) | ServerFnErrorErr::MissingArg(_) | ServerFnErrorErr::Deserialization(_) => {
-                Self::new(422, "The form couldn't be read. Fill it in again.")
+                Self::new(422, t!(problems.unreadable_form))
             }
-            ServerFnErrorErr::Request(_) => {
-                Self::new(503, "Can't reach the server. Check your connection and try again.")
-            }
+            ServerFnErrorErr::Request(_) => Self::new(503, t!(problems.unreachable)),
             _ => Self::internal(),
         }
     }

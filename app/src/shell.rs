@@ -42,7 +42,7 @@ pub fn shell(options: LeptosOptions) -> impl IntoView {
 
 /// The `<title>` of a page. Names that people chose stand in it, and Leptos writes it as it is.
 fn title(page: String) -> String {
-    if page.is_empty() { "Countersign".to_owned() } else { format!("{} · Countersign", escaped(&page)) }
+    if page.is_empty() { "Countersign".to_owned() } else { t!(frame.page_title, page = escaped(&page)) }
 }
 
 /// Sends the content security policy that names this response's nonce.

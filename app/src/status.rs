@@ -87,14 +87,11 @@ impl From<Error> for Refused {
             ) => Self::new(code, sentence(&refusal.to_string())),
             Error::Refused(refusal) => Self::new(code, refusal.to_string()),
             Error::Unconfirmed(impact) => {
-                Self { impact: Some(Box::new(impact)), ..Self::new(code, "Please read the warning and confirm it.") }
+                Self { impact: Some(Box::new(impact)), ..Self::new(code, t!(problems.unconfirmed)) }
             }
             Error::Internal(_) => {
                 let id = log_internal(&error);
-                Self::new(
-                    code,
-                    format!("Something went wrong on our side. It has been logged as {id}. Please try again."),
-                )
+                Self::new(code, t!(problems.internal_with_id, id))
             }
             Error::NotFound(_)
             | Error::IdToken(_)
@@ -118,7 +115,7 @@ fn violated(code: u16, violations: Vec<Violation>) -> Refused {
     let says = |violations: Vec<Violation>| violations.into_iter().map(|violation| violation.message);
     // Each begins with the name of a policy, which keeps its letters.
     let missing = says(reasons).collect::<Vec<_>>().join("; ");
-    let refused = Refused { details: says(others).collect(), ..Refused::new(code, "Blocked by policy violations") };
+    let refused = Refused { details: says(others).collect(), ..Refused::new(code, t!(problems.policy_violations)) };
     if missing.is_empty() { refused } else { refused.field("reason", format!("{missing}.")) }
 }
 

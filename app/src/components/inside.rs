@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use leptos::prelude::*;
+use words::view;
 
 use super::break_glass::{SessionBar, SessionsLine};
 use super::notifications::Bell;
@@ -32,8 +33,8 @@ pub fn Inside(
     let moment = viewer.moment;
     let alarm = viewer.alarm.clone().map(|fault| {
         view! {
-            <Notice tone=Tone::Danger title=format!("The audit log isn't intact at #{}", fault.sequence)>
-                <p>{fault.says} ". " <a class="link" href="/audit">"The audit log"</a></p>
+            <Notice tone=Tone::Danger title=t!(frame.audit_broken_title, sequence = fault.sequence)>
+                <p>{fault.says} ". " <a class="link" href="/audit">{t!(frame.audit_broken_link)}</a></p>
             </Notice>
         }
     });
@@ -85,16 +86,17 @@ fn alarm_key(viewer: &Viewer) -> String {
 
 /// What the reader can go to, the areas that people use most first: a phone has no place for all.
 fn areas(viewer: &Viewer) -> Vec<NavItem> {
-    let mut areas = vec![NavItem::new("Approvals", "/approvals", Glyph::Inbox).waiting(viewer.counts.waiting_for_me)];
+    let mut areas =
+        vec![NavItem::new(t!(frame.approvals), "/approvals", Glyph::Inbox).waiting(viewer.counts.waiting_for_me)];
     if viewer.may(Permission::RequestsOpen) {
-        areas.push(NavItem::new("New request", "/requests/new", Glyph::Plus));
+        areas.push(NavItem::new(t!(frame.new_request), "/requests/new", Glyph::Plus));
     }
-    areas.push(NavItem::new("Break-glass", "/break-glass", Glyph::Siren));
-    areas.push(NavItem::new("Policies", "/approval-policies", Glyph::ShieldCheck));
+    areas.push(NavItem::new(t!(frame.break_glass), "/break-glass", Glyph::Siren));
+    areas.push(NavItem::new(t!(frame.policies), "/approval-policies", Glyph::ShieldCheck));
     if viewer.may(Permission::AuditRead) {
-        areas.push(NavItem::new("Audit", "/audit", Glyph::ScrollText));
-        areas.push(NavItem::new("Insights", "/insights", Glyph::ChartColumn));
+        areas.push(NavItem::new(t!(frame.audit), "/audit", Glyph::ScrollText));
+        areas.push(NavItem::new(t!(frame.insights), "/insights", Glyph::ChartColumn));
     }
-    areas.push(NavItem::new("Settings", "/settings", Glyph::Settings));
+    areas.push(NavItem::new(t!(frame.settings), "/settings", Glyph::Settings));
     areas
 }

@@ -3,6 +3,7 @@
 use governance::markdown;
 use governance::terminal::{Colour, Ink, settled};
 use leptos::prelude::*;
+use words::view;
 
 use super::markdown::addresses;
 use super::requests::visible::{code, signs, visible};
@@ -29,7 +30,7 @@ pub fn PlainText(
     let rest = rest.map(|rest| {
         view! {
             <details class="plain-text-rest">
-                <summary><span>"Show all"</span><span>"Show less"</span></summary>
+                <summary><span>{t!(text.show_all)}</span><span>{t!(text.show_less)}</span></summary>
                 <div class="plain-text">{rest}</div>
             </details>
         }

@@ -28,7 +28,7 @@ impl File {
 }
 
 macro_rules! sources {
-    ($($group:literal: { $($path:literal $title:literal)+ })+) => {
+    ($($group:expr => { $($path:literal => $title:expr,)+ })+) => {
         &[$($(Source { path: $path, group: $group, title: $title, text: include_str!(concat!("../../../", $path)) }),+),+]
     };
 }
@@ -41,48 +41,48 @@ macro_rules! files {
 
 /// The pages, in the order of the contents. The README has the same groups.
 pub const SOURCES: &[Source] = sources! {
-    "Use it": {
-        "docs/getting-started.md" "Getting started"
-        "docs/concepts.md" "Concepts"
-        "docs/approving.md" "Approve requests"
-        "docs/accounts.md" "Your account"
-        "docs/second-factor.md" "Second factor"
-        "docs/delegation.md" "Delegation"
-        "docs/policies.md" "Policies"
-        "docs/actions.md" "Your own actions"
-        "docs/policy-files.md" "Policy files and tests"
-        "docs/rules.md" "Rules"
-        "docs/break-glass.md" "Break-glass"
-        "docs/audit.md" "Audit log"
-        "docs/audit-format.md" "Audit log format"
-        "docs/insights.md" "Insights"
-        "docs/notifications.md" "Notifications"
-        "docs/email.md" "Email"
-        "docs/slack.md" "Slack and other chats"
+    t!(manual.group_use) => {
+        "docs/getting-started.md" => t!(manual.getting_started),
+        "docs/concepts.md" => t!(manual.concepts),
+        "docs/approving.md" => t!(manual.approving),
+        "docs/accounts.md" => t!(manual.accounts),
+        "docs/second-factor.md" => t!(manual.second_factor),
+        "docs/delegation.md" => t!(manual.delegation),
+        "docs/policies.md" => t!(manual.policies),
+        "docs/actions.md" => t!(manual.actions),
+        "docs/policy-files.md" => t!(manual.policy_files),
+        "docs/rules.md" => t!(manual.rules),
+        "docs/break-glass.md" => t!(manual.break_glass),
+        "docs/audit.md" => t!(manual.audit),
+        "docs/audit-format.md" => t!(manual.audit_format),
+        "docs/insights.md" => t!(manual.insights),
+        "docs/notifications.md" => t!(manual.notifications),
+        "docs/email.md" => t!(manual.email),
+        "docs/slack.md" => t!(manual.slack),
     }
-    "Connect it": {
-        "docs/cli.md" "Command line"
-        "docs/integrations/README.md" "Recipes for pipelines"
-        "docs/service-accounts.md" "Service accounts"
-        "docs/rest.md" "REST API"
-        "docs/payload-digest.md" "Payload digest"
-        "docs/webhooks.md" "Webhooks"
-        "docs/executors.md" "Executors"
+    t!(manual.group_connect) => {
+        "docs/cli.md" => t!(manual.cli),
+        "docs/integrations/README.md" => t!(manual.integrations),
+        "docs/service-accounts.md" => t!(manual.service_accounts),
+        "docs/rest.md" => t!(manual.rest),
+        "docs/payload-digest.md" => t!(manual.payload_digest),
+        "docs/webhooks.md" => t!(manual.webhooks),
+        "docs/executors.md" => t!(manual.executors),
     }
-    "Run it": {
-        "docs/install.md" "Install"
-        "docs/configuration.md" "Configuration"
-        "docs/single-sign-on.md" "Single sign-on"
-        "docs/scim.md" "SCIM"
-        "docs/operation.md" "Operation"
-        "docs/scaling.md" "Scaling"
-        "docs/security.md" "Security"
-        "docs/privacy.md" "Personal data"
-        "docs/locked-out.md" "Locked out"
-        "docs/proxies.md" "Proxies"
-        "docs/compatibility.md" "Compatibility"
-        "CHANGELOG.md" "Changelog"
-        "docs/performance.md" "Performance"
+    t!(manual.group_run) => {
+        "docs/install.md" => t!(manual.install),
+        "docs/configuration.md" => t!(manual.configuration),
+        "docs/single-sign-on.md" => t!(manual.single_sign_on),
+        "docs/scim.md" => t!(manual.scim),
+        "docs/operation.md" => t!(manual.operation),
+        "docs/scaling.md" => t!(manual.scaling),
+        "docs/security.md" => t!(manual.security),
+        "docs/privacy.md" => t!(manual.privacy),
+        "docs/locked-out.md" => t!(manual.locked_out),
+        "docs/proxies.md" => t!(manual.proxies),
+        "docs/compatibility.md" => t!(manual.compatibility),
+        "CHANGELOG.md" => t!(manual.changelog),
+        "docs/performance.md" => t!(manual.performance),
     }
 };
 

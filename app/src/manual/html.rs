@@ -134,7 +134,9 @@ impl Writer<'_> {
             TagEnd::BlockQuote(_) => self.tag("</blockquote>"),
             TagEnd::CodeBlock => self.tag(concat!(
                 "</code></pre>",
-                r#"<button type="button" class="btn btn-secondary btn-sm" disabled><span>Copy</span></button>"#,
+                r#"<button type="button" class="btn btn-secondary btn-sm" disabled><span>"#,
+                t!(manual.copy_code),
+                "</span></button>",
                 r#"<span class="sr-only" role="status"></span></copy-button>"#
             )),
             TagEnd::List(is_ordered) => self.tag(if is_ordered { "</ol>" } else { "</ul>" }),

@@ -37,9 +37,9 @@ pub fn by_day<T, V: IntoView + 'static>(
 fn heading(day: NaiveDate, today: &DateTime<Tz>) -> (String, String) {
     let now = today.date_naive();
     let name = if day == now {
-        "Today".to_owned()
+        t!(time.today).to_owned()
     } else if Some(day) == now.checked_sub_days(Days::new(1)) {
-        "Yesterday".to_owned()
+        t!(time.yesterday).to_owned()
     } else {
         day.format("%A").to_string()
     };

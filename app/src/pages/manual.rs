@@ -3,6 +3,7 @@
 use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::inside::Inside;
 use crate::components::shell::{OpenFrame, Theme};
@@ -11,7 +12,7 @@ use crate::manual::{self, Found, Page, search};
 use crate::pages::problem::NotFound;
 use crate::{page, session};
 
-const VERSION: &str = concat!("For Countersign ", env!("CARGO_PKG_VERSION"), ", the version that runs here.");
+const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// `/docs`: every page with a sentence about it. `/docs/search?q=…`: the sections that a search finds.
 #[component]
@@ -75,12 +76,12 @@ fn Manual(
     });
     view! {
         <div class="page manual">
-            <nav class="manual-contents" aria-label="Documentation">
+            <nav class="manual-contents" aria-label=t!(manual.title)>
                 <ul>{groups.collect_view()}</ul>
             </nav>
             <div class="stack">
                 <form method="get" action="/docs/search" role="search">
-                    <SearchInput label="Search documentation" value=searched />
+                    <SearchInput label=t!(manual.search) value=searched />
                 </form>
                 {children()}
             </div>
@@ -96,7 +97,7 @@ fn groups() -> impl Iterator<Item = (&'static str, &'static [Page])> {
 
 /// The way back to the first page.
 fn trail() -> Vec<Crumb> {
-    vec![Crumb::new("Documentation", "/docs")]
+    vec![Crumb::new(t!(manual.title), "/docs")]
 }
 
 #[component]
@@ -118,8 +119,8 @@ fn Overview() -> impl IntoView {
         }
     });
     view! {
-        <Title text="Documentation" />
-        <PageHeader title="Documentation" description=VERSION />
+        <Title text=t!(manual.title) />
+        <PageHeader title=t!(manual.title) description=t!(manual.version, version = VERSION) />
         {groups.collect_view()}
     }
 }
@@ -131,7 +132,7 @@ fn TextPage(page: &'static Page) -> impl IntoView {
         let links = parts.into_iter().map(|part| {
             view! { <li><a class="link" href=format!("#{}", part.anchor)>{part.heading.as_str()}</a></li> }
         });
-        view! { <nav class="manual-parts" aria-label="On this page"><ul>{links.collect_view()}</ul></nav> }
+        view! { <nav class="manual-parts" aria-label=t!(manual.on_this_page)><ul>{links.collect_view()}</ul></nav> }
     });
     let anchor = page.sections.first().map(|section| section.anchor.as_str());
     view! {
@@ -149,12 +150,11 @@ fn TextPage(page: &'static Page) -> impl IntoView {
 fn Results(query: String) -> impl IntoView {
     let found = search(manual::pages(), &query);
     let title = match found.len() {
-        0 => format!("No results for “{query}”"),
-        1 => format!("1 result for “{query}”"),
-        count => format!("{count} results for “{query}”"),
+        0 => t!(manual.no_results, query),
+        count => t!(manual.results, count, query),
     };
     let list = if found.is_empty() {
-        view! { <EmptyState icon=Glyph::Search title="Try fewer or other words" /> }.into_any()
+        view! { <EmptyState icon=Glyph::Search title=t!(manual.no_results_hint) /> }.into_any()
     } else {
         view! { <ol class="manual-list">{found.into_iter().map(result).collect_view()}</ol> }.into_any()
     };

@@ -3,6 +3,7 @@
 use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::inside::Inside;
 use crate::components::shell::BareFrame;
@@ -27,10 +28,10 @@ pub fn Problem(
                         {(!details.is_empty()).then(|| view! { <ul class="list-disc ps-5 text-start">{details}</ul> })}
                         <p class="max-w-md text-sm text-muted">{next}</p>
                         <div class="actions justify-center">
-                            {(refused.status >= 500).then(|| view! { <LinkButton href=again>"Try again"</LinkButton> })}
+                            {(refused.status >= 500).then(|| view! { <LinkButton href=again>{t!(problems.try_again)}</LinkButton> })}
                             {(refused.status == 401)
-                                .then(|| view! { <LinkButton href="/login" variant=Variant::Primary>"Log in"</LinkButton> })}
-                            <LinkButton href="/">"Go to home"</LinkButton>
+                                .then(|| view! { <LinkButton href="/login" variant=Variant::Primary>{t!(problems.log_in)}</LinkButton> })}
+                            <LinkButton href="/">{t!(problems.go_home)}</LinkButton>
                         </div>
                     </div>
                 </EmptyState>
@@ -42,26 +43,13 @@ pub fn Problem(
 /// The icon, the title and the next step of a status.
 fn told(status: u16) -> (Glyph, &'static str, &'static str) {
     match status {
-        401 => (Glyph::Lock, "Please log in", "You'll come back to this page after you log in."),
-        403 => (
-            Glyph::Lock,
-            "You don't have permission",
-            "Ask an admin of your organization for an org role with this permission.",
-        ),
-        404 => (
-            Glyph::Search,
-            "Not found",
-            "Check the link. If you belong to several organizations, switch to another one in the menu beside the \
-            logo.",
-        ),
-        409 => (Glyph::TriangleAlert, "Something changed in the meantime", "Go back, reload the page and try again."),
-        422 => (Glyph::CircleAlert, "This can't be done", "Go back, fix the problem above and try again."),
-        429 => (Glyph::Timer, "Too many attempts", "Wait for the time shown above, then try again."),
-        _ => (
-            Glyph::TriangleAlert,
-            "Something went wrong",
-            "If this keeps happening, tell the people who run this server. Include the message above and the time.",
-        ),
+        401 => (Glyph::Lock, t!(problems.logged_out_title), t!(problems.logged_out_next)),
+        403 => (Glyph::Lock, t!(problems.forbidden_title), t!(problems.forbidden_next)),
+        404 => (Glyph::Search, t!(problems.not_found_title), t!(problems.not_found_next)),
+        409 => (Glyph::TriangleAlert, t!(problems.conflict_title), t!(problems.conflict_next)),
+        422 => (Glyph::CircleAlert, t!(problems.invalid_title), t!(problems.invalid_next)),
+        429 => (Glyph::Timer, t!(problems.too_many_title), t!(problems.too_many_next)),
+        _ => (Glyph::TriangleAlert, t!(problems.internal_title), t!(problems.internal_next)),
     }
 }
 

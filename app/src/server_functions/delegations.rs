@@ -28,11 +28,11 @@ pub async fn create_delegation(
 ) -> Result<(), Refused> {
     let mut errors = FieldErrors::default();
     if delegate.trim().is_empty() {
-        errors.add("delegate", "choose someone");
+        errors.add("delegate", t!(delegation.delegate_missing));
     }
     let mut day = |field: &str, text: &str| {
         text.trim().parse().unwrap_or_else(|_| {
-            errors.add(field, "choose a day");
+            errors.add(field, t!(delegation.day_missing));
             NaiveDate::MIN
         })
     };
@@ -43,7 +43,7 @@ pub async fn create_delegation(
     let body = DelegationBody { delegate, first_day, last_day, note };
     let key = Idempotency::of_form(&once, "delegations", &body)?;
     let made = delegations::create(&system()?, &caller().await?, body, key.as_ref()).await?;
-    form::done("/account#delegation", &format!("{} can approve for you: {}.", made.delegate.name, made.days()));
+    form::done("/account#delegation", &t!(delegation.added, delegate = made.delegate.name, days = made.days()));
     Ok(())
 }
 
@@ -55,6 +55,6 @@ pub async fn create_delegation(
 pub async fn end_delegation(id: DelegationId, #[server(default)] member: Option<MemberId>) -> Result<(), Refused> {
     delegations::end(&system()?, &caller().await?, id).await?;
     let page = member.map_or_else(|| "/account#delegation".to_owned(), |member| format!("/settings/members/{member}"));
-    form::done(&page, "The delegation has ended.");
+    form::done(&page, t!(delegation.ended));
     Ok(())
 }

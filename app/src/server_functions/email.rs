@@ -16,7 +16,7 @@ const PAGE: &str = "/settings/email";
 #[server(endpoint = "email/test")]
 pub async fn test_mail() -> Result<(), Refused> {
     service::mail::test(&system()?, &caller().await?).await?;
-    let notice = "Sending you a test email. If it fails, you'll see why here.";
+    let notice = t!(email.test_sent);
     form::done(PAGE, notice);
     Ok(())
 }
@@ -29,9 +29,8 @@ pub async fn test_mail() -> Result<(), Refused> {
 pub async fn retry_mails(#[server(default)] id: Option<Uuid>) -> Result<(), Refused> {
     let retried = service::mail::retry(&system()?, &caller().await?, id).await?;
     let notice = match retried {
-        0 => "Nothing to resend.".to_owned(),
-        1 => "Resending 1 email.".to_owned(),
-        many => format!("Resending {many} emails."),
+        0 => t!(email.nothing_to_retry).to_owned(),
+        many => t!(email.retried, count = many),
     };
     form::done(PAGE, &notice);
     Ok(())

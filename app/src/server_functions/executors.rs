@@ -36,7 +36,7 @@ pub async fn create_executor(
     let key = Idempotency::of_form(&once, "executors", &body)?;
     match service::executors::create(&system, &caller, body, key.as_ref()).await {
         Ok(made) => {
-            let notice = "The webhook now runs approved requests.";
+            let notice = t!(executors.added);
             form::done_with_secret(&page_of(&made.executor), notice, made.secret);
         }
         Err(error) => {
@@ -63,7 +63,7 @@ pub async fn update_executor(
 ) -> Result<(), Refused> {
     let body = ExecutorChange { url, actions, time_limit_minutes: minutes(&time_limit_minutes), enabled };
     let executor = service::executors::change(&system()?, &caller().await?, id, &body).await?;
-    form::done(&page_of(&executor), "The executor was saved.");
+    form::done(&page_of(&executor), t!(executors.saved));
     Ok(())
 }
 
@@ -81,7 +81,7 @@ pub async fn rotate_executor_secret(
     let page = page_of(&found(id).await?);
     let body = RotateBody { keep_previous_hours: form::number(&keep_previous_hours, u32::MAX) };
     let rotated = service::executors::rotate(&system()?, &caller().await?, id, &body).await?;
-    form::done_with_secret(&page, "The secret was rotated.", rotated.secret);
+    form::done_with_secret(&page, t!(executors.rotated), rotated.secret);
     Ok(())
 }
 
@@ -93,7 +93,7 @@ pub async fn rotate_executor_secret(
 pub async fn delete_executor(id: ExecutorId) -> Result<(), Refused> {
     let page = page_of(&found(id).await?);
     service::executors::delete(&system()?, &caller().await?, id).await?;
-    form::done(&page, "Executor removed. Requesters run their own approved requests.");
+    form::done(&page, t!(executors.removed));
     Ok(())
 }
 

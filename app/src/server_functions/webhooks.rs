@@ -35,7 +35,7 @@ pub async fn create_webhook(
             return Ok(());
         }
     };
-    let notice = format!("The webhook {} was created.", made.webhook.name);
+    let notice = t!(webhooks.was_created, name = made.webhook.name);
     let page = page_of(made.webhook.id);
     match made.secret {
         Some(secret) => form::done_with_secret(&page, &notice, secret),
@@ -60,7 +60,7 @@ pub async fn update_webhook(
 ) -> Result<(), Refused> {
     let body = WebhookBody { name, format: None, url, events, enabled, cdevents, chat };
     let webhook = service::webhooks::change(&system()?, &caller().await?, id, &body).await?;
-    form::done(&page_of(id), &format!("The webhook {} was saved.", webhook.name));
+    form::done(&page_of(id), &t!(webhooks.saved, name = webhook.name));
     Ok(())
 }
 
@@ -77,7 +77,7 @@ pub async fn rotate_webhook_secret(
 ) -> Result<(), Refused> {
     let body = RotateBody { keep_previous_hours: form::number(&keep_previous_hours, u32::MAX) };
     let rotated = service::webhooks::rotate(&system()?, &caller().await?, id, &body).await?;
-    form::done_with_secret(&page_of(id), "The secret was rotated.", rotated.secret);
+    form::done_with_secret(&page_of(id), t!(webhooks.rotated), rotated.secret);
     Ok(())
 }
 
@@ -88,7 +88,7 @@ pub async fn rotate_webhook_secret(
 #[server(endpoint = "webhooks/delete")]
 pub async fn delete_webhook(id: WebhookId) -> Result<(), Refused> {
     service::webhooks::delete(&system()?, &caller().await?, id).await?;
-    form::done("/settings/webhooks", "Webhook deleted.");
+    form::done("/settings/webhooks", t!(webhooks.deleted));
     Ok(())
 }
 
@@ -99,7 +99,7 @@ pub async fn delete_webhook(id: WebhookId) -> Result<(), Refused> {
 #[server(endpoint = "webhooks/test")]
 pub async fn test_webhook(id: WebhookId) -> Result<(), Refused> {
     let delivery = service::webhooks::test(&system()?, &caller().await?, id).await?;
-    form::done(&delivery_page(id, delivery.id), "Sending a test.");
+    form::done(&delivery_page(id, delivery.id), t!(webhooks.test_sent));
     Ok(())
 }
 
@@ -110,7 +110,7 @@ pub async fn test_webhook(id: WebhookId) -> Result<(), Refused> {
 #[server(endpoint = "webhooks/retry")]
 pub async fn retry_delivery(id: DeliveryId) -> Result<(), Refused> {
     let delivery = service::webhooks::retry(&system()?, &caller().await?, id).await?;
-    form::done(&delivery_page(delivery.webhook.id, id), "Sending it again.");
+    form::done(&delivery_page(delivery.webhook.id, id), t!(webhooks.resent));
     Ok(())
 }
 
@@ -121,11 +121,7 @@ pub async fn retry_delivery(id: DeliveryId) -> Result<(), Refused> {
 #[server(endpoint = "webhooks/retry-dead")]
 pub async fn retry_dead_deliveries(id: WebhookId) -> Result<(), Refused> {
     let retried = service::webhooks::retry_dead(&system()?, &caller().await?, id).await?;
-    let deliveries = match retried {
-        1 => "1 delivery is".to_owned(),
-        many => format!("{many} deliveries are"),
-    };
-    form::done(&page_of(id), &format!("{deliveries} on the way again."));
+    form::done(&page_of(id), &t!(webhooks.retried, count = retried));
     Ok(())
 }
 

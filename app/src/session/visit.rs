@@ -219,7 +219,7 @@ impl Visit {
         let who = self.who().await?;
         let caller = accounts::login::caller(&self.system, who.login, Some(organization)).await?;
         if caller.organization != organization {
-            return Err(Error::NotFound("organization"));
+            return Err(Error::NotFound(t!(problems.organization)));
         }
         self.put(Who { organization: Some(organization), ..who }).await
     }

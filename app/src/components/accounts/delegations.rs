@@ -4,6 +4,7 @@ use governance::ids::MemberId;
 use governance::wire::delegations::DelegationView;
 use leptos::prelude::*;
 use service::delegations::OwnDelegations;
+use words::view;
 
 use crate::components::requests::visible::visible;
 use crate::form::{self, Once, Typed};
@@ -13,8 +14,12 @@ use crate::kit::{
 };
 use crate::server_functions::delegations::{CreateDelegation, EndDelegation};
 
-const LABELS: [(&str, &str); 4] =
-    [("delegate", "Delegate"), ("firstDay", "First day"), ("lastDay", "Last day"), ("note", "Note")];
+const LABELS: [(&str, &str); 4] = [
+    ("delegate", t!(delegation.delegate)),
+    ("firstDay", t!(delegation.first_day)),
+    ("lastDay", t!(delegation.last_day)),
+    ("note", t!(delegation.note)),
+];
 
 /// The reader's delegations, and a form for the next one.
 #[component]
@@ -30,38 +35,38 @@ pub fn DelegationCard(
         people.into_iter().map(|person| Choice::new(person.id.to_string(), person.name)).collect();
     let list = (!delegations.is_empty()).then(|| view! { <DelegationTable delegations me /> });
     let accepted = if policies.is_empty() {
-        "No policy accepts delegates yet. People who manage policies can change that.".to_owned()
+        t!(delegation.accepted_by_none).to_owned()
     } else {
-        format!("These policies accept delegates: {}.", policies.join(", "))
+        t!(delegation.accepted_by, policies = policies.join(", "))
     };
     view! {
         <Card
             id="delegation"
-            title="Delegation"
-            description="While you're away, someone else can approve and reject requests for you."
+            title=t!(delegation.title)
+            description=t!(delegation.description)
         >
             <div class="form">
-                <ErrorSummary title="The delegation hasn't ended" errors=ended />
+                <ErrorSummary title=t!(delegation.end_failed) errors=ended />
                 {list}
                 <p class="text-muted">{visible(&accepted).0}</p>
                 <Form action={form::action::<CreateDelegation>()}>
                     <ErrorSummary errors=form.problems(&LABELS) />
                     <Once />
-                    <Field name="delegate" label="Delegate" required=true error=form.error("delegate")>
-                        <Select choices=people selected=form.value("delegate", "") blank="Choose someone" />
+                    <Field name="delegate" label=t!(delegation.delegate) required=true error=form.error("delegate")>
+                        <Select choices=people selected=form.value("delegate", "") blank=t!(delegation.delegate_blank) />
                     </Field>
                     <FormRow>
-                        <Field name="firstDay" label="First day" required=true error=form.error("firstDay")>
+                        <Field name="firstDay" label=t!(delegation.first_day) required=true error=form.error("firstDay")>
                             <TextInput kind="date" value=form.value("firstDay", "") />
                         </Field>
-                        <Field name="lastDay" label="Last day" required=true error=form.error("lastDay")>
+                        <Field name="lastDay" label=t!(delegation.last_day) required=true error=form.error("lastDay")>
                             <TextInput kind="date" value=form.value("lastDay", "") />
                         </Field>
                     </FormRow>
-                    <Field name="note" label="Note" hint="Optional. Your delegate sees it." error=form.error("note")>
+                    <Field name="note" label=t!(delegation.note) hint=t!(delegation.note_hint) error=form.error("note")>
                         <TextInput value=form.value("note", "") autocomplete="off" attr:maxlength="200" />
                     </Field>
-                    <div class="actions"><Button>"Add delegation"</Button></div>
+                    <div class="actions"><Button>{t!(delegation.add)}</Button></div>
                 </Form>
             </div>
         </Card>
@@ -81,43 +86,44 @@ pub fn DelegationTable(
     let row = |delegation: DelegationView| {
         let (says, days) = (says(&delegation, me), delegation.days());
         let state = if delegation.active {
-            view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>"Active"</Badge> }.into_any()
+            view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>{t!(delegation.active)}</Badge> }.into_any()
         } else {
-            view! { <Badge plain=true icon=Glyph::Clock>"Planned"</Badge> }.into_any()
+            view! { <Badge plain=true icon=Glyph::Clock>{t!(delegation.planned)}</Badge> }.into_any()
         };
         let note = (!delegation.note.is_empty())
             .then(|| view! { <span class="block text-sm text-muted">{visible(&delegation.note).0}</span> });
-        let label = format!("End delegation: {says}");
+        let label = t!(delegation.end_label, delegation = says);
         let page = (!member.is_empty()).then(|| member.clone());
         view! {
             <Row>
                 <Cell><span>{says} {note}</span></Cell>
-                <Cell label="Days">{days}</Cell>
-                <Cell label="State">{state}</Cell>
+                <Cell label=t!(delegation.days)>{days}</Cell>
+                <Cell label=t!(delegation.state)>{state}</Cell>
                 <Cell actions=true>
                     <Form action={form::action::<EndDelegation>()} bare=true>
                         <input type="hidden" name="id" value=delegation.id.to_string() />
                         {page.map(|member| view! { <input type="hidden" name="member" value=member /> })}
-                        <Button size=Size::Small variant=Variant::DangerQuiet attr:aria-label=label>"End delegation"</Button>
+                        <Button size=Size::Small variant=Variant::DangerQuiet attr:aria-label=label>{t!(delegation.end)}</Button>
                     </Form>
                 </Cell>
             </Row>
         }
     };
     let rows: Vec<_> = delegations.into_iter().map(row).collect();
-    let mut columns = ["Delegation", "Days", "State"].map(Column::text).to_vec();
-    columns.push(Column::actions("End"));
-    view! { <Table caption="Delegations" columns>{rows}</Table> }
+    let mut columns =
+        [t!(delegation.delegation_column), t!(delegation.days), t!(delegation.state)].map(Column::text).to_vec();
+    columns.push(Column::actions(t!(delegation.end_column)));
+    view! { <Table caption=t!(delegation.caption) columns>{rows}</Table> }
 }
 
 /// "Bo approves for you", "You approve for Ana".
 fn says(DelegationView { delegator, delegate, .. }: &DelegationView, me: MemberId) -> String {
     let (from, to) = (visible(&delegator.name).0, visible(&delegate.name).0);
     if delegator.id == me.0 {
-        format!("{to} approves for you")
+        t!(delegation.approves_for_you, delegate = to)
     } else if delegate.id == me.0 {
-        format!("You approve for {from}")
+        t!(delegation.you_approve_for, person = from)
     } else {
-        format!("{to} approves for {from}")
+        t!(delegation.approves_for, delegate = to, person = from)
     }
 }

@@ -1,6 +1,7 @@
 //! The logins of a demo, each one click away.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::form;
 use crate::kit::{Button, Card, Cell, Column, Form, Row, Size, Table};
@@ -17,11 +18,11 @@ pub fn DemoLoginCard(
 ) -> impl IntoView {
     // They share one.
     let password = logins.first().map(|login| login.password.clone()).unwrap_or_default();
-    let description = format!("Explore the demo as any of these people. The password is {password}.");
+    let description = t!(login.demo_description, password);
     let rows: Vec<_> = logins
         .into_iter()
         .map(|login| {
-            let label = format!("Log in as {}", login.email);
+            let label = t!(login.demo_log_in_as, email = login.email);
             let (next, email) = (next.clone(), login.email.clone());
             view! {
                 <Row>
@@ -34,7 +35,7 @@ pub fn DemoLoginCard(
                             <input type="hidden" name="email" value=email />
                             <input type="hidden" name="password" value=login.password />
                             <input type="hidden" name="next" value=next />
-                            <Button size=Size::Small label>"Log in"</Button>
+                            <Button size=Size::Small label>{t!(login.log_in)}</Button>
                         </Form>
                     </Cell>
                 </Row>
@@ -42,8 +43,8 @@ pub fn DemoLoginCard(
         })
         .collect();
     view! {
-        <Card title="Demo logins" description flush=true>
-            <Table caption="Demo logins" columns=vec![Column::text("Person"), Column::actions("Log in")]>
+        <Card title=t!(login.demo_title) description flush=true>
+            <Table caption=t!(login.demo_title) columns=vec![Column::text(t!(login.demo_person)), Column::actions(t!(login.log_in))]>
                 {rows}
             </Table>
         </Card>

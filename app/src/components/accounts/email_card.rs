@@ -2,6 +2,7 @@
 
 use leptos::either::Either;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::{self, Typed};
 use crate::kit::{Badge, Button, Card, ErrorSummary, Field, Form, FormRow, Glyph, TextInput, Tone};
@@ -11,9 +12,9 @@ use crate::server_functions::accounts::{ChangeEmail, RequestVerification};
 #[component]
 pub fn VerifiedBadge(verified: bool) -> impl IntoView {
     if verified {
-        view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>"Verified"</Badge> }
+        view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>{t!(account.verified)}</Badge> }
     } else {
-        view! { <Badge plain=true icon=Glyph::CircleDashed>"Not verified"</Badge> }
+        view! { <Badge plain=true icon=Glyph::CircleDashed>{t!(account.not_verified)}</Badge> }
     }
 }
 
@@ -29,21 +30,21 @@ pub fn EmailCard(
     is_confirmed: bool,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<ChangeEmail>());
-    let labels = [("newEmail", "New email address"), ("emailPassword", "Current password")];
+    let labels = [("newEmail", t!(account.new_email)), ("emailPassword", t!(account.current_password))];
     let verify = (!verified).then(|| {
         view! {
             <Form action={form::action::<RequestVerification>()}>
-                <ErrorSummary title="The link wasn't sent" errors={form::of::<RequestVerification>().problems(&[])} />
+                <ErrorSummary title=t!(account.link_not_sent) errors={form::of::<RequestVerification>().problems(&[])} />
                 <div class="flex flex-wrap items-center justify-between gap-3">
-                    <p class="flex-1 basis-64">{email} " isn't verified yet. We can send you a link."</p>
-                    <Button icon=Glyph::Mail>"Send link"</Button>
+                    <p class="flex-1 basis-64">{rich!(account.email_not_verified, email)}</p>
+                    <Button icon=Glyph::Mail>{t!(account.send_link)}</Button>
                 </div>
             </Form>
         }
     });
     let password = has_password.then(|| {
         view! {
-            <Field name="emailPassword" label="Current password" required=true error=form.error("emailPassword")>
+            <Field name="emailPassword" label=t!(account.current_password) required=true error=form.error("emailPassword")>
                 <TextInput kind="password" autocomplete="current-password" />
             </Field>
         }
@@ -53,24 +54,24 @@ pub fn EmailCard(
             <Form action={form::action::<ChangeEmail>()}>
                 <ErrorSummary errors=form.problems(&labels) />
                 <FormRow>
-                    <Field name="newEmail" label="New email address" required=true error=form.error("newEmail")>
+                    <Field name="newEmail" label=t!(account.new_email) required=true error=form.error("newEmail")>
                         <TextInput kind="email" value=form.value("newEmail", "") autocomplete="email" />
                     </Field>
                     {password}
                 </FormRow>
-                <div class="actions"><Button>"Change email address"</Button></div>
+                <div class="actions"><Button>{t!(account.change_email)}</Button></div>
             </Form>
         })
     } else {
         Either::Right(view! {
-            <p>"To change it, first " <a class="link" href="#second-factor">"confirm that it's you"</a> "."</p>
+            <p>{rich!(account.confirm_first, link = <a class="link" href="#second-factor">{t!(account.confirm_first_link)}</a>)}</p>
         })
     };
     view! {
         <Card
             id="email-address"
-            title="Email address"
-            description="Your address changes when you open the link that we send to the new one."
+            title=t!(account.email)
+            description=t!(account.email_description)
         >
             <div class="grid gap-6">
                 {verify}

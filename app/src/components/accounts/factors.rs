@@ -4,6 +4,7 @@ use governance::Factor;
 use leptos::either::Either;
 use leptos::prelude::*;
 use service::accounts::factors::{OwnFactor, OwnFactors};
+use words::view;
 
 use super::{PasskeyStep, ProveFields, ProviderLinks, code_label};
 use crate::form::{self, Filled, Typed};
@@ -36,11 +37,15 @@ pub fn FactorsCard(
     let refused = Typed::new(refusal());
     let left = own.recovery_codes;
     let rows: Vec<_> = own.factors.iter().cloned().map(|factor| line(factor, can_change, moment)).collect();
-    let columns =
-        vec![Column::text("Name"), Column::text("Added"), Column::text("Last used"), Column::actions("Change")];
+    let columns = vec![
+        Column::text(t!(second_factor.name)),
+        Column::text(t!(second_factor.added)),
+        Column::text(t!(second_factor.last_used)),
+        Column::actions(t!(second_factor.actions_column)),
+    ];
     let list = (!rows.is_empty()).then(|| {
         view! {
-            <Table caption="Passkeys and authenticator apps" columns>{rows}</Table>
+            <Table caption=t!(second_factor.title) columns>{rows}</Table>
             <RecoveryCodes left can_change />
         }
     });
@@ -52,8 +57,8 @@ pub fn FactorsCard(
     view! {
         <Card
             id="second-factor"
-            title="Passkeys and authenticator apps"
-            description="With one of them, a stolen password isn't enough to log in. Some approvals need one, too."
+            title=t!(second_factor.title)
+            description=t!(second_factor.description)
         >
             <div class="form">
                 <ErrorSummary errors=refused.problems(&[]) />
@@ -76,34 +81,34 @@ fn refusal() -> Filled {
 fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
     let glyph = if own.factor == Factor::Passkey { Glyph::KeyRound } else { Glyph::Clock };
     let (rename, remove) = (format!("rename-{}", own.id), format!("remove-{}", own.id));
-    let kind = if own.factor == Factor::Passkey { "Passkey" } else { "Authenticator app" };
-    let used = own.used_at.map_or_else(|| "Never".into_any(), |at| moment.distance(at));
+    let kind = if own.factor == Factor::Passkey { t!(second_factor.passkey) } else { t!(second_factor.app) };
+    let used = own.used_at.map_or_else(|| t!(second_factor.never_used).into_any(), |at| moment.distance(at));
     let name = own.name.clone();
     let changes = can_change.then(|| {
         let id = own.id.to_string();
-        let (id_to_remove, question) = (id.clone(), format!("Remove {name}?"));
+        let (id_to_remove, question) = (id.clone(), t!(second_factor.remove_title, name));
         view! {
-            <Button opens=rename.clone() variant=Variant::Ghost label=format!("Rename {name}")>"Rename…"</Button>
-            <Button opens=remove.clone() variant=Variant::DangerQuiet label=format!("Remove {name}")>"Remove…"</Button>
-            <Dialog id=rename.clone() title=format!("Rename {name}")>
+            <Button opens=rename.clone() variant=Variant::Ghost label=t!(second_factor.rename_title, name)>{t!(second_factor.rename_button)}</Button>
+            <Button opens=remove.clone() variant=Variant::DangerQuiet label=t!(second_factor.remove_label, name)>{t!(second_factor.remove_button)}</Button>
+            <Dialog id=rename.clone() title=t!(second_factor.rename_title, name)>
                 <Form action={form::action::<RenameFactor>()}>
                     <input type="hidden" name="id" value=id />
-                    <Field name="name" id=format!("{rename}-name") label="Name" required=true>
+                    <Field name="name" id=format!("{rename}-name") label=t!(second_factor.name) required=true>
                         <TextInput value=name autocomplete="off" />
                     </Field>
                     <div class="dialog-footer">
-                        <Button closes=rename variant=Variant::Ghost>"Cancel"</Button>
-                        <Button variant=Variant::Primary>"Rename"</Button>
+                        <Button closes=rename variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
+                        <Button variant=Variant::Primary>{t!(second_factor.rename_submit)}</Button>
                     </div>
                 </Form>
             </Dialog>
             <Dialog id=remove.clone() title=question>
-                <p class="text-muted">"You can't log in or approve with it anymore."</p>
+                <p class="text-muted">{t!(second_factor.remove_text)}</p>
                 <Form action={form::action::<RemoveFactor>()}>
                     <input type="hidden" name="id" value=id_to_remove />
                     <div class="dialog-footer">
-                        <Button closes=remove variant=Variant::Ghost>"Cancel"</Button>
-                        <Button variant=Variant::Danger>"Remove"</Button>
+                        <Button closes=remove variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
+                        <Button variant=Variant::Danger>{t!(second_factor.remove_submit)}</Button>
                     </div>
                 </Form>
             </Dialog>
@@ -115,8 +120,8 @@ fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
                 <p class="cell-title flex gap-2"><Icon glyph /> {own.name}</p>
                 <p class="text-sm text-muted">{kind}</p>
             </Cell>
-            <Cell label="Added">{moment.distance(own.created_at)}</Cell>
-            <Cell label="Last used">{used}</Cell>
+            <Cell label=t!(second_factor.added)>{moment.distance(own.created_at)}</Cell>
+            <Cell label=t!(second_factor.last_used)>{used}</Cell>
             <Cell actions=true>{changes}</Cell>
         </Row>
     }
@@ -125,19 +130,18 @@ fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
 #[component]
 fn RecoveryCodes(left: u64, can_change: bool) -> impl IntoView {
     let says = match left {
-        0 => "You have no recovery codes left.".to_owned(),
-        1 => "You have 1 recovery code left.".to_owned(),
-        left => format!("You have {left} recovery codes left."),
+        0 => t!(second_factor.no_codes_left).to_owned(),
+        left => t!(second_factor.codes_left, count = left),
     };
     let renew = can_change.then(|| {
         view! {
-            <Button opens=RENEW>"Create new recovery codes…"</Button>
-            <Dialog id=RENEW title="Create new recovery codes?">
-                <p class="text-muted">"Your old recovery codes stop working."</p>
+            <Button opens=RENEW>{t!(second_factor.renew_button)}</Button>
+            <Dialog id=RENEW title=t!(second_factor.renew_title)>
+                <p class="text-muted">{t!(second_factor.renew_text)}</p>
                 <Form action={form::action::<RenewRecoveryCodes>()}>
                     <div class="dialog-footer">
-                        <Button closes=RENEW variant=Variant::Ghost>"Cancel"</Button>
-                        <Button variant=Variant::Primary>"Create recovery codes"</Button>
+                        <Button closes=RENEW variant=Variant::Ghost>{t!(second_factor.cancel)}</Button>
+                        <Button variant=Variant::Primary>{t!(second_factor.renew_submit)}</Button>
                     </div>
                 </Form>
             </Dialog>
@@ -161,12 +165,12 @@ pub fn AddFactor(
     let passkey = if has_passkeys {
         Either::Left(view! {
             <Form action={form::action::<AddPasskey>()}>
-                <ErrorSummary errors=form.problems(&[("name", "Name of the passkey")]) />
+                <ErrorSummary errors=form.problems(&[("name", t!(second_factor.passkey_name))]) />
                 <FormRow>
                     <Field
                         name="name"
-                        label="Name of the passkey"
-                        hint="Optional, such as the device that it's on."
+                        label=t!(second_factor.passkey_name)
+                        hint=t!(second_factor.name_hint)
                         error=form.error("name")
                     >
                         <TextInput value=form.value("name", "") autocomplete="off" />
@@ -174,19 +178,19 @@ pub fn AddFactor(
                 </FormRow>
                 <PasskeyStep create=true error=form.error("passkey") />
                 <div class="actions">
-                    <Button icon=Glyph::KeyRound disabled=true attr:data-passkey="">"Add passkey"</Button>
+                    <Button icon=Glyph::KeyRound disabled=true attr:data-passkey="">{t!(second_factor.add_passkey)}</Button>
                 </div>
             </Form>
         })
     } else {
         Either::Right(view! {
-            <p class="text-sm text-muted">"Passkeys need HTTPS and a domain name, which this server doesn't have."</p>
+            <p class="text-sm text-muted">{t!(second_factor.passkeys_unavailable)}</p>
         })
     };
     view! {
         {passkey}
         <div class="actions">
-            <LinkButton href="/account/authenticator" icon=Glyph::Clock>"Add authenticator app"</LinkButton>
+            <LinkButton href="/account/authenticator" icon=Glyph::Clock>{t!(second_factor.add_app)}</LinkButton>
         </div>
     }
 }
@@ -205,7 +209,7 @@ pub fn ConfirmFirst(
     if ways == Ways::default() && !has_password {
         return view! {
             <div>
-                <p>"To change these, log in again."</p>
+                <p>{t!(second_factor.log_in_again)}</p>
                 <ProviderLinks next />
             </div>
         }
@@ -213,7 +217,7 @@ pub fn ConfirmFirst(
     }
     let with = if ways == Ways::default() {
         Either::Left(view! {
-            <Field name="password" label="Current password" required=true error=form.error("password")>
+            <Field name="password" label=t!(second_factor.current_password) required=true error=form.error("password")>
                 <TextInput kind="password" autocomplete="current-password" />
             </Field>
         })
@@ -222,11 +226,11 @@ pub fn ConfirmFirst(
     };
     view! {
         <Form action={form::action::<Confirm>()}>
-            <p>"To change these, confirm that it's you."</p>
-            <ErrorSummary errors=form.problems(&[("password", "Current password"), ("code", code_label(ways))]) />
+            <p>{t!(second_factor.confirm_first)}</p>
+            <ErrorSummary errors=form.problems(&[("password", t!(second_factor.current_password)), ("code", code_label(ways))]) />
             <input type="hidden" name="next" value=next />
             {with}
-            <div class="actions"><Button>"Confirm"</Button></div>
+            <div class="actions"><Button>{t!(second_factor.confirm_submit)}</Button></div>
         </Form>
     }
     .into_any()

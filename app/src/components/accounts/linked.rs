@@ -3,6 +3,7 @@
 use leptos::either::Either;
 use leptos::prelude::*;
 use service::accounts::providers::Linked;
+use words::view;
 
 use crate::kit::{Card, Cell, Column, Row, Table};
 use crate::moment::Moment;
@@ -21,28 +22,32 @@ pub fn LinkedCard(
                 Some((email, at)) => (Either::Left(email), moment.distance(at)),
                 None => {
                     let href = format!("/login/with/{}?next=%2Faccount", linked.key);
-                    (Either::Right(view! { <a class="link" href=href>"Link your account"</a> }), "Never".into_any())
+                    (
+                        Either::Right(view! { <a class="link" href=href>{t!(account.link_account)}</a> }),
+                        t!(account.provider_never_used).into_any(),
+                    )
                 }
             };
             view! {
                 <Row>
                     <Cell><span class="cell-title">{linked.provider}</span></Cell>
-                    <Cell label="Account">{account}</Cell>
-                    <Cell label="Last used">{used}</Cell>
+                    <Cell label=t!(account.provider_account)>{account}</Cell>
+                    <Cell label=t!(account.provider_last_used)>{used}</Cell>
                 </Row>
             }
         })
         .collect();
-    let columns = ["Provider", "Account", "Last used"].map(Column::text).to_vec();
+    let columns =
+        [t!(account.provider), t!(account.provider_account), t!(account.provider_last_used)].map(Column::text).to_vec();
     (!rows.is_empty()).then(|| {
         view! {
             <Card
                 id="single-sign-on"
-                title="Single sign-on"
-                description="Accounts that you can log in with."
+                title=t!(account.single_sign_on)
+                description=t!(account.single_sign_on_description)
                 flush=true
             >
-                <Table caption="Single sign-on" columns>{rows}</Table>
+                <Table caption=t!(account.single_sign_on) columns>{rows}</Table>
             </Card>
         }
     })

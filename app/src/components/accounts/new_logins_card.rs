@@ -1,6 +1,7 @@
 //! The choice about emails when someone logs in with a new browser.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::form;
 use crate::kit::{Button, Card, Form};
@@ -12,7 +13,7 @@ pub fn NewLoginsCard(
     /// The choice that holds.
     wanted: bool,
 ) -> impl IntoView {
-    let choices: Vec<_> = [(true, "Email me"), (false, "Don't email me")]
+    let choices: Vec<_> = [(true, t!(account.new_logins_on)), (false, t!(account.new_logins_off))]
         .into_iter()
         .map(|(choice, label)| {
             let pressed = if choice == wanted { "true" } else { "false" };
@@ -25,7 +26,7 @@ pub fn NewLoginsCard(
         })
         .collect();
     view! {
-        <Card id="new-logins" title="New logins" description="When someone logs in to your account with a new browser.">
+        <Card id="new-logins" title=t!(account.new_logins) description=t!(account.new_logins_description)>
             <Form action={form::action::<MailNewLogins>()} bare=true class="actions">{choices}</Form>
         </Card>
     }

@@ -1,6 +1,7 @@
 //! A form that is sent with a passkey.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::form;
 use crate::kit::{Script, given};
@@ -25,7 +26,7 @@ pub fn PasskeyStep(
         <passkey-step action=action create=create only=given(only)>
             <input type="hidden" name="passkey" />
             <p class="field-error" role="alert">{error}</p>
-            <noscript><p class="field-hint">"Passkeys need JavaScript."</p></noscript>
+            <noscript><p class="field-hint">{t!(second_factor.needs_javascript)}</p></noscript>
         </passkey-step>
         <Script name="passkey-step.js" text=include_str!("../../../../public/passkey-step.js") />
     }

@@ -9,7 +9,7 @@ use crate::session::Ways;
 
 /// What the field `code` is called.
 pub fn code_label(ways: Ways) -> &'static str {
-    if ways.code { "Code" } else { "Recovery code" }
+    if ways.code { t!(second_factor.code) } else { t!(second_factor.recovery_code) }
 }
 
 /// The part of a form that asks for a code, a recovery code or a passkey.
@@ -24,11 +24,11 @@ pub fn ProveFields(
     autofocus: bool,
 ) -> impl IntoView {
     let hint = match ways {
-        Ways { code: true, passkey: false } => "From your authenticator app, or a recovery code.",
+        Ways { code: true, passkey: false } => t!(second_factor.hint_app),
         Ways { code: true, passkey: true } => {
-            "From your authenticator app, or a recovery code. Leave empty to use your passkey."
+            t!(second_factor.hint_app_and_passkey)
         }
-        _ => "Leave empty to use your passkey.",
+        _ => t!(second_factor.hint_passkey),
     };
     let passkey = ways.passkey.then(|| view! { <PasskeyStep error=form.error("passkey") /> });
     view! {

@@ -29,13 +29,13 @@ pub fn ProviderLinks(
         .iter()
         .map(|provider| {
             let href = format!("/login/with/{}?{query}", provider.key());
-            let label = format!("Continue with {}", provider.name);
+            let label = t!(login.with_provider, provider = provider.name);
             view! { <LinkButton href size=Size::Large wide=true>{label}</LinkButton> }
         })
         .collect();
     let farewell = form::farewell().map(|farewell| {
-        let still = format!("You're still logged in at {}. ", farewell.provider);
-        let leave = format!("Log out of {}", farewell.provider);
+        let still = t!(login.still_at_provider, provider = farewell.provider);
+        let leave = t!(login.log_out_of_provider, provider = farewell.provider);
         view! { <Notice>{still}<a class="link" href=farewell.address rel="noreferrer">{leave}</a></Notice> }
     });
     (!links.is_empty()).then(|| view! { <div class="mt-4 grid gap-3">{links}{farewell}</div> })

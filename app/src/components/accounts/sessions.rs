@@ -3,6 +3,7 @@
 use governance::Timestamp;
 use leptos::either::Either;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form;
 use crate::kit::{Badge, Button, Card, Cell, Column, Form, Glyph, Row, Size, Table, Tone, Variant};
@@ -36,24 +37,25 @@ pub fn SessionsCard(
     let actions = others.then(|| {
         view! {
             <Form action={form::action::<EndOtherSessions>()} bare=true>
-                <Button size=Size::Small icon=Glyph::LogOut>"Log out all others"</Button>
+                <Button size=Size::Small icon=Glyph::LogOut>{t!(account.log_out_others)}</Button>
             </Form>
         }
         .into_any()
     });
     let rows: Vec<_> = sessions.into_iter().map(|session| row(session, moment)).collect();
-    let mut columns = ["Browser", "Address", "Last used", "Logged in"].map(Column::text).to_vec();
-    columns.push(Column::actions("Log out"));
+    let mut columns = [t!(account.browser), t!(account.address), t!(account.last_used), t!(account.logged_in)]
+        .map(Column::text)
+        .to_vec();
+    columns.push(Column::actions(t!(account.log_out)));
     view! {
         <Card
             id="sessions"
-            title="Where you're logged in"
-            description="You're logged out after 12 hours without use, and after 7 days at the latest. API tokens keep \
-            working."
+            title=t!(account.sessions)
+            description=t!(account.sessions_description)
             actions=actions.unwrap_or_else(|| ().into_any())
             flush=true
         >
-            <Table caption="Where you're logged in" columns>{rows}</Table>
+            <Table caption=t!(account.sessions) columns>{rows}</Table>
         </Card>
     }
 }
@@ -61,27 +63,27 @@ pub fn SessionsCard(
 fn row(session: SessionLine, moment: Moment) -> impl IntoView {
     let SessionLine { key, current, browser, address, began, seen } = session;
     let here = current.then(|| {
-        view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>"This browser"</Badge> }
+        view! { <Badge plain=true tone=Tone::Ok icon=Glyph::CircleCheck>{t!(account.this_browser)}</Badge> }
     });
-    let label = format!("Log out {browser}");
+    let label = t!(account.log_out_browser, browser);
     let end = if current {
         Either::Left(view! {
-            <Form action="/logout" bare=true><Button size=Size::Small label>"Log out"</Button></Form>
+            <Form action="/logout" bare=true><Button size=Size::Small label>{t!(account.log_out)}</Button></Form>
         })
     } else {
         Either::Right(view! {
             <Form action={form::action::<EndSession>()} bare=true>
                 <input type="hidden" name="session" value=key />
-                <Button size=Size::Small variant=Variant::DangerQuiet label>"Log out"</Button>
+                <Button size=Size::Small variant=Variant::DangerQuiet label>{t!(account.log_out)}</Button>
             </Form>
         })
     };
     view! {
         <Row>
             <Cell><span class="cell-title">{browser}</span> " " {here}</Cell>
-            <Cell label="Address">{address}</Cell>
-            <Cell label="Last used">{moment.distance(seen)}</Cell>
-            <Cell label="Logged in">{moment.distance(began)}</Cell>
+            <Cell label=t!(account.address)>{address}</Cell>
+            <Cell label=t!(account.last_used)>{moment.distance(seen)}</Cell>
+            <Cell label=t!(account.logged_in)>{moment.distance(began)}</Cell>
             <Cell actions=true>{end}</Cell>
         </Row>
     }

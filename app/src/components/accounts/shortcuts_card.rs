@@ -1,6 +1,7 @@
 //! The choice about keyboard shortcuts.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::shell::Shortcuts;
 use crate::kit::{Button, Card, Form};
@@ -26,8 +27,8 @@ pub fn ShortcutsCard(
     view! {
         <Card
             id="shortcuts"
-            title="Keyboard shortcuts"
-            description="Use j, k, o, x, / and ? in lists of requests. Saved in this browser."
+            title=t!(account.shortcuts)
+            description=t!(account.shortcuts_description)
         >
             <Form action="/shortcuts" bare=true class="actions">
                 <input type="hidden" name="return_to" value="/account#shortcuts" />

@@ -1,6 +1,7 @@
 //! Confirming with a second factor what a form does.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::PasskeyStep;
 use crate::form::Filled;
@@ -22,27 +23,23 @@ pub fn StepUp(
         return view! {
             <Notice tone=Tone::Warn>
                 <p>
-                    "You must confirm this with a passkey or a code. "
-                    <a class="link" href="/account#second-factor">"Add a passkey or an authenticator app"</a>
+                    {rich!(second_factor.step_up_missing, link = <a class="link" href="/account#second-factor">{t!(second_factor.step_up_missing_link)}</a>)}
                 </p>
             </Notice>
         }
         .into_any();
     }
-    let hint = if ways.passkey {
-        "From your authenticator app. Leave empty to use your passkey."
-    } else {
-        "Confirm with the code that your authenticator app shows."
-    };
+    let hint =
+        if ways.passkey { t!(second_factor.step_up_hint_app_and_passkey) } else { t!(second_factor.step_up_hint_app) };
     let code = ways.code.then(|| {
         view! {
-            <Field name="code" label="Code" hint error=form.error("code")>
+            <Field name="code" label=t!(second_factor.code) hint error=form.error("code")>
                 <TextInput autocomplete="one-time-code" attr:inputmode="numeric" />
             </Field>
         }
     });
     let passkey = ways.passkey.then(|| {
-        let asks = (!ways.code).then(|| view! { <p class="field-hint">"You'll confirm this with your passkey."</p> });
+        let asks = (!ways.code).then(|| view! { <p class="field-hint">{t!(second_factor.step_up_hint_passkey)}</p> });
         view! {
             {asks}
             <PasskeyStep only error=form.error("passkey") />

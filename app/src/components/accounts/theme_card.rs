@@ -1,6 +1,7 @@
 //! The choice of colours.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::shell::Theme;
 use crate::kit::{Button, Card, Form};
@@ -24,7 +25,7 @@ pub fn ThemeCard(
         })
         .collect();
     view! {
-        <Card id="theme" title="Theme" description="Saved in this browser.">
+        <Card id="theme" title=t!(account.theme) description=t!(account.theme_description)>
             <Form action="/theme" bare=true class="actions">
                 <input type="hidden" name="return_to" value="/account" />
                 {choices}

@@ -14,4 +14,4 @@ pub use read::plain;
 pub use view::Markdown;
 
 /// What is understood, for the hints of fields.
-pub const HINT: &str = "Markdown: **bold**, *italics*, `code`, lists, > quotes, [links](https://…).";
+pub const HINT: &str = t!(text.markdown_hint);

@@ -40,7 +40,7 @@ pub fn AlertLine(
     };
     let sentence = match event.kind {
         Some(_) => event.headline(),
-        None => format!("Event #{}: {}", event.sequence, event.sentence),
+        None => t!(notifications.unknown_event, sequence = event.sequence, sentence = event.sentence),
     };
     let comment = event.kind.is_some_and(has_comment);
     let text = event.text.as_deref().filter(|_| whole);
@@ -49,7 +49,7 @@ pub fn AlertLine(
         {event.kind.map(|kind| view! { <span>{kind.title()}</span> })}
         <span>{visible(&event.subject).0}</span>
     };
-    let label = format!("Mark as read: {}", visible(&sentence).0);
+    let label = t!(notifications.mark_alert_read, sentence = visible(&sentence).0);
     let read = view! {
         <Form action={form::action::<MarkAlertsRead>()} bare=true>
             <input type="hidden" name="events[]" value=event.id.to_string() />

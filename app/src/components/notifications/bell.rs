@@ -2,6 +2,7 @@
 
 use governance::wire::notifications::{AlertView, NotificationView};
 use leptos::prelude::*;
+use words::view;
 
 use super::{AlertLine, NotificationLine};
 use crate::kit::{Count, Glyph, Icon, Menu, MenuItem};
@@ -20,7 +21,8 @@ pub fn Bell(
     latest: Vec<NotificationView>,
     moment: Moment,
 ) -> impl IntoView {
-    let label = if unread == 0 { "Notifications".to_owned() } else { format!("Notifications, {unread} unread") };
+    let label =
+        if unread == 0 { t!(notifications.title).to_owned() } else { t!(notifications.bell_label, count = unread) };
     let button = view! {
         <Icon glyph=Glyph::Bell />
         <span class="bell-count" aria-hidden="true" data-counted="" hidden=unread == 0>
@@ -30,16 +32,16 @@ pub fn Bell(
     let lines: Vec<_> =
         latest.into_iter().map(|notification| view! { <NotificationLine notification moment /> }).collect();
     let list = if lines.is_empty() {
-        view! { <p class="bell-none">"No notifications yet."</p> }.into_any()
+        view! { <p class="bell-none">{t!(notifications.bell_empty)}</p> }.into_any()
     } else {
         view! { <ul>{lines}</ul> }.into_any()
     };
     let alerts = (!alerting.is_empty()).then(|| {
         let lines = alerting.into_iter().map(|alert| view! { <AlertLine alert moment /> });
         view! {
-            <p class="menu-label">"Alerts"</p>
+            <p class="menu-label">{t!(notifications.alerts)}</p>
             <ul>{lines.collect_view()}</ul>
-            <MenuItem href="/notifications/alerts" icon=Glyph::Siren>"All alerts"</MenuItem>
+            <MenuItem href="/notifications/alerts" icon=Glyph::Siren>{t!(notifications.all_alerts)}</MenuItem>
             <div class="menu-separator"></div>
         }
     });
@@ -47,10 +49,10 @@ pub fn Bell(
         <div class="bell" id="bell" data-live="">
             <Menu id="bell-menu" label class="btn btn-ghost btn-icon" end=true button=button.into_any()>
                 {alerts}
-                <p class="menu-label">"Notifications"</p>
+                <p class="menu-label">{t!(notifications.title)}</p>
                 {list}
                 <div class="menu-separator"></div>
-                <MenuItem href="/notifications" icon=Glyph::ArrowRight>"All notifications"</MenuItem>
+                <MenuItem href="/notifications" icon=Glyph::ArrowRight>{t!(notifications.all_notifications)}</MenuItem>
             </Menu>
         </div>
     }

@@ -2,6 +2,7 @@
 
 use governance::Timestamp;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::requests::visible::visible;
 use crate::kit::{Glyph, Icon};
@@ -38,7 +39,7 @@ pub(super) fn Item(
     let mark = unread.then(|| {
         view! {
             <span class="notification-dot" aria-hidden="true"></span>
-            <span class="sr-only">"Unread"</span>
+            <span class="sr-only">{t!(notifications.unread)}</span>
         }
     });
     view! {

@@ -4,6 +4,7 @@ use governance::StateName;
 use governance::event::NotificationKind;
 use governance::wire::notifications::NotificationView;
 use leptos::prelude::*;
+use words::view;
 
 use super::item::Item;
 use crate::components::markdown;
@@ -29,7 +30,7 @@ pub fn NotificationLine(
     let whole = !page.is_empty();
     let title = format!("#{} {} {}", request.number, request.verb, visible(&request.target).0);
     let ends = request.expires_at.filter(|_| kind == NotificationKind::Expiring && handled_at.is_none());
-    let label = format!("Mark as read: {sentence}, {title}");
+    let label = t!(notifications.mark_read, sentence, title);
     let result = kind == NotificationKind::Decided && matches!(request.state, StateName::Succeeded | StateName::Failed);
     let text = text.map(|text| if result { one_line(&text) } else { markdown::plain(&text) });
     // That it is pending is no news.
@@ -37,7 +38,7 @@ pub fn NotificationLine(
     let about = view! {
         <span>{title}</span>
         {news.then(|| view! { <StateBadge state=request.state plain=true /> })}
-        {ends.map(|ends| view! { <span>"ends " {moment.distance(ends)}</span> })}
+        {ends.map(|ends| view! { <span>{rich!(notifications.ends, when = moment.distance(ends))}</span> })}
     };
     let read = view! {
         <Form action={form::action::<MarkNotificationsRead>()} bare=true>

@@ -3,6 +3,7 @@
 use governance::event::NotificationKind;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::zones::ZoneList;
 use crate::form::{self, Typed};
@@ -32,39 +33,39 @@ pub fn PreferencesCard(
         view! {
             <CheckboxPairs
                 name="kinds[]"
-                legend="Notify me when"
+                legend=t!(notifications.notify_when)
                 choices
                 selected
                 second="email[]"
-                second_label="Also by email"
+                second_label=t!(notifications.also_by_email)
                 second_selected=by_mail
-                hint="You aren't emailed about notifications you've already read. Alerts are always emailed, at any \
-                      hour."
+                hint=t!(notifications.also_by_email_hint)
             />
             <QuietFields form quiet=wanted.quiet_hours zone />
         }
         .into_any()
     } else {
-        view! { <CheckboxGroup name="kinds[]" legend="Notify me when" choices selected /> }.into_any()
+        view! { <CheckboxGroup name="kinds[]" legend=t!(notifications.notify_when) choices selected /> }.into_any()
     };
-    let description = if mail {
-        "Choose which updates you get, here and by email. You aren't notified of your own actions."
-    } else {
-        "Choose which updates you get. You aren't notified of your own actions."
-    };
+    let description =
+        if mail { t!(notifications.settings_description_with_email) } else { t!(notifications.settings_description) };
     view! {
-        <Card id="notifications" title="Notifications" description>
+        <Card id="notifications" title=t!(notifications.title) description>
             <Form action={form::action::<SetNotificationPreferences>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 {fields}
-                <div class="actions"><Button>"Save notifications"</Button></div>
+                <div class="actions"><Button>{t!(notifications.save)}</Button></div>
             </Form>
         </Card>
     }
 }
 
 /// The form's fields, as the reader knows them.
-const LABELS: [(&str, &str); 3] = [("quietFrom", "No email from"), ("quietTo", "Until"), ("quietZone", "Time zone")];
+const LABELS: [(&str, &str); 3] = [
+    ("quietFrom", t!(notifications.quiet_from)),
+    ("quietTo", t!(notifications.quiet_to)),
+    ("quietZone", t!(notifications.quiet_zone)),
+];
 
 /// When no email is wanted. They tell the form's reader, too, that mail goes out at all.
 #[component]
@@ -83,13 +84,13 @@ fn QuietFields(
     view! {
         <input type="hidden" name="mail" value="true" />
         <FormRow>
-            <Field name="quietFrom" label="No email from" error=form.error("quietFrom")>
-                <Select choices=hours() selected=from blank="Not set" />
+            <Field name="quietFrom" label=t!(notifications.quiet_from) error=form.error("quietFrom")>
+                <Select choices=hours() selected=from blank=t!(notifications.quiet_not_set) />
             </Field>
-            <Field name="quietTo" label="Until" error=form.error("quietTo")>
-                <Select choices=hours() selected=to blank="Not set" />
+            <Field name="quietTo" label=t!(notifications.quiet_to) error=form.error("quietTo")>
+                <Select choices=hours() selected=to blank=t!(notifications.quiet_not_set) />
             </Field>
-            <Field name="quietZone" label="Time zone" error=form.error("quietZone")>
+            <Field name="quietZone" label=t!(notifications.quiet_zone) error=form.error("quietZone")>
                 <TextInput value=zone autocomplete="off" attr:list=ZONES />
             </Field>
         </FormRow>

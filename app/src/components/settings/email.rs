@@ -1,9 +1,9 @@
 //! How mail stands.
 
-use governance::policy::quorum::count_of;
 use leptos::prelude::*;
 use messages::mail::Occasion;
 use service::mail::{FailedMail, Overview};
+use words::view;
 
 use crate::form;
 use crate::kit::{Badge, Button, Card, Cell, Column, EmptyState, Fact, Facts, Form, Glyph, Row, Size, Table, Tone};
@@ -20,21 +20,21 @@ pub fn MailStatus(
 ) -> impl IntoView {
     let test = view! {
         <Form action={form::action::<TestMail>()} bare=true>
-            <Button size=Size::Small icon=Glyph::Send>"Send me a test"</Button>
+            <Button size=Size::Small icon=Glyph::Send>{t!(email.send_test)}</Button>
         </Form>
     };
     let Overview { waiting, sent, failed, .. } = overview;
     view! {
         <Card
-            title="Status"
-            description="The server's configuration sets how email is sent. Members choose which emails they get."
+            title=t!(email.status)
+            description=t!(email.status_description)
             actions=test.into_any()
         >
             <Facts>
-                <Fact term="From"><span class="break-words">{from}</span></Fact>
-                <Fact term="Sent in the last 24 hours">{sent}</Fact>
-                <Fact term="Waiting">{waiting}</Fact>
-                <Fact term="Given up">{failed}</Fact>
+                <Fact term=t!(email.from)><span class="break-words">{from}</span></Fact>
+                <Fact term=t!(email.sent_last_day)>{sent}</Fact>
+                <Fact term=t!(email.waiting)>{waiting}</Fact>
+                <Fact term=t!(email.given_up)>{failed}</Fact>
             </Facts>
         </Card>
     }
@@ -47,7 +47,7 @@ pub fn FailedMails(failures: Vec<FailedMail>, moment: Moment) -> impl IntoView {
     let retry = given_up.then(|| {
         view! {
             <Form action={form::action::<RetryMails>()} bare=true>
-                <Button size=Size::Small icon=Glyph::RefreshCw>"Retry all"</Button>
+                <Button size=Size::Small icon=Glyph::RefreshCw>{t!(email.retry_all)}</Button>
             </Form>
         }
         .into_any()
@@ -56,51 +56,52 @@ pub fn FailedMails(failures: Vec<FailedMail>, moment: Moment) -> impl IntoView {
         view! {
             <EmptyState
                 icon=Glyph::Mail
-                title="No failed emails"
-                text="Countersign retries failed emails for a day. They stay here with the reason until they're sent."
+                title=t!(email.empty_title)
+                text=t!(email.empty_text)
             />
         }
         .into_any()
     } else {
-        let columns = ["To", "State", "Error", "Created"].map(Column::text).to_vec();
+        let columns = [t!(email.to), t!(email.state), t!(email.error), t!(email.created)].map(Column::text).to_vec();
         let rows: Vec<_> = failures.into_iter().map(|mail| view! { <FailedRow mail moment /> }).collect();
-        view! { <Table caption="Failed emails" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(email.caption) columns>{rows}</Table> }.into_any()
     };
     match retry {
-        Some(actions) => view! { <Card title="Failures" flush=true actions>{list}</Card> }.into_any(),
-        None => view! { <Card title="Failures" flush=true>{list}</Card> }.into_any(),
+        Some(actions) => view! { <Card title=t!(email.failures) flush=true actions>{list}</Card> }.into_any(),
+        None => view! { <Card title=t!(email.failures) flush=true>{list}</Card> }.into_any(),
     }
 }
 
 #[component]
 fn FailedRow(mail: FailedMail, moment: Moment) -> impl IntoView {
     let id = mail.id.to_string();
-    let name = format!("Retry the email to {}", mail.to.name);
+    let name = t!(email.retry_label, name = mail.to.name);
     let retry = mail.given_up.then(|| {
         view! {
             <Form action={form::action::<RetryMails>()} bare=true>
                 <input type="hidden" name="id" value=id />
-                <Button size=Size::Small attr:aria-label=name>"Retry"</Button>
+                <Button size=Size::Small attr:aria-label=name>{t!(email.retry)}</Button>
             </Form>
         }
     });
-    let (tone, state) = if mail.given_up { (Tone::Danger, "Given up") } else { (Tone::Warn, "Retrying") };
-    let attempts = count_of(usize::try_from(mail.attempts).unwrap_or(usize::MAX), "attempt");
+    let (tone, state) =
+        if mail.given_up { (Tone::Danger, t!(email.given_up)) } else { (Tone::Warn, t!(email.retrying)) };
+    let attempts = t!(email.attempts, count = mail.attempts);
     view! {
         <Row>
             <Cell>
                 <span class="cell-title">{mail.to.name}</span>
                 <p class="text-sm text-muted">{title(mail.occasion)}</p>
             </Cell>
-            <Cell label="State">
+            <Cell label=t!(email.state)>
                 <Badge tone>{state}</Badge>
                 <p class="text-sm text-muted">{attempts}</p>
             </Cell>
-            <Cell label="Error">
+            <Cell label=t!(email.error)>
                 <p class="break-words text-muted">{sentence(&mail.error)}</p>
                 {retry}
             </Cell>
-            <Cell label="Created">{moment.distance(mail.created_at)}</Cell>
+            <Cell label=t!(email.created)>{moment.distance(mail.created_at)}</Cell>
         </Row>
     }
 }
@@ -109,8 +110,8 @@ fn FailedRow(mail: FailedMail, moment: Moment) -> impl IntoView {
 fn title(occasion: Occasion) -> &'static str {
     match occasion {
         Occasion::News(kind) => kind.title(),
-        Occasion::Handled => "A request was decided",
-        Occasion::Alert => "An alert",
-        Occasion::Test => "A test",
+        Occasion::Handled => t!(email.about_decision),
+        Occasion::Alert => t!(email.about_alert),
+        Occasion::Test => t!(email.about_test),
     }
 }

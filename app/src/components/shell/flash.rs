@@ -1,6 +1,7 @@
 //! The answer to what the reader just did, on the page they come to next.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Glyph, Icon, Notice, Script, Tone, given};
 
@@ -47,10 +48,10 @@ pub(super) fn FlashArea(flash: Option<Flash>) -> impl IntoView {
                     <p>
                         {did}
                         {standing}
-                        {about.map(|about| view! { " " <a class="link" href=about>"View it"</a> })}
+                        {about.map(|about| view! { " " <a class="link" href=about>{t!(frame.flash_link)}</a> })}
                     </p>
                 </Notice>
-                <button type="button" class="btn btn-ghost btn-icon" aria-label="Dismiss" hidden=true>
+                <button type="button" class="btn btn-ghost btn-icon" aria-label=t!(frame.flash_dismiss) hidden=true>
                     <Icon glyph=Glyph::X />
                 </button>
             </flash-message>

@@ -1,6 +1,7 @@
 //! The frame of every page inside.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{
     BrandMark, Flash, Me, NavItem, OrganizationLink, Theme,
@@ -51,7 +52,7 @@ pub fn Frame(
     let return_to = if return_to.is_empty() { path.clone() } else { return_to };
     view! {
         <a class="skip-link" href="#main">
-            "Skip to content"
+            {t!(frame.skip_to_content)}
         </a>
         <div class="frame">
             <header class="frame-bar">
@@ -65,7 +66,7 @@ pub fn Frame(
                 <OrganizationMenu organizations />
                 <div class="frame-end">
                     <SearchDialog path=path.clone() />
-                    <LinkButton href=help variant=Variant::Ghost icon=Glyph::CircleQuestionMark label="Help" />
+                    <LinkButton href=help variant=Variant::Ghost icon=Glyph::CircleQuestionMark label=t!(frame.help) />
                     {bell}
                     <ThemeMenu theme return_to />
                     <MeMenu me />

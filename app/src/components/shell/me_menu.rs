@@ -1,6 +1,7 @@
 //! The reader.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Avatar, Form, Glyph, Menu, MenuItem};
 
@@ -16,7 +17,7 @@ pub struct Me {
 /// The account page, the manual and the way out; logging out posts to `/logout`.
 #[component]
 pub(super) fn MeMenu(me: Me) -> impl IntoView {
-    let label = format!("Account of {}", me.name);
+    let label = t!(frame.account_label, name = me.name);
     let button = view! { <Avatar name=me.name.clone() /> }.into_any();
     view! {
         <Menu id="me-menu" label class="frame-me" end=true button>
@@ -25,13 +26,13 @@ pub(super) fn MeMenu(me: Me) -> impl IntoView {
                 <p class="text-sm text-muted truncate">{me.email}</p>
             </div>
             <MenuItem href="/account" icon=Glyph::User>
-                "Account"
+                {t!(frame.account)}
             </MenuItem>
             <MenuItem href="/docs" icon=Glyph::CircleQuestionMark>
-                "Documentation"
+                {t!(frame.documentation)}
             </MenuItem>
             <Form action="/logout" bare=true>
-                <MenuItem icon=Glyph::LogOut>"Log out"</MenuItem>
+                <MenuItem icon=Glyph::LogOut>{t!(frame.log_out)}</MenuItem>
             </Form>
         </Menu>
     }

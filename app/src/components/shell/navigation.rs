@@ -1,6 +1,7 @@
 //! The main navigation: a column, and on a phone a bar at the bottom with what people use most.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Count, Glyph, Icon, VisuallyHidden};
 
@@ -65,7 +66,7 @@ pub(super) fn Navigation(items: Vec<NavItem>, path: String) -> impl IntoView {
                 <details>
                     <summary class="nav-item">
                         <Icon glyph=Glyph::Ellipsis />
-                        <span>"More"</span>
+                        <span>{t!(frame.more)}</span>
                     </summary>
                     <ul>{more}</ul>
                 </details>
@@ -73,7 +74,7 @@ pub(super) fn Navigation(items: Vec<NavItem>, path: String) -> impl IntoView {
         }
     });
     view! {
-        <nav class="frame-nav" aria-label="Main">
+        <nav class="frame-nav" aria-label=t!(frame.navigation_label)>
             <ul>{links} {more}</ul>
         </nav>
     }
@@ -85,7 +86,7 @@ fn link(item: NavItem, path: &str) -> AnyView {
         view! {
             <span data-counted="" hidden=waiting == 0>
                 <Count value=waiting accent=true live="waiting" />
-                <VisuallyHidden>" needing your approval"</VisuallyHidden>
+                <VisuallyHidden>{t!(frame.waiting_count)}</VisuallyHidden>
             </span>
         }
     });

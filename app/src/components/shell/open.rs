@@ -1,6 +1,7 @@
 //! The frame of the pages that everyone can read, for people who aren't logged in.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{BrandMark, Theme, theme::ThemeMenu};
 use crate::kit::LinkButton;
@@ -18,7 +19,7 @@ pub fn OpenFrame(
 ) -> impl IntoView {
     view! {
         <a class="skip-link" href="#main">
-            "Skip to content"
+            {t!(frame.skip_to_content)}
         </a>
         <div class="frame frame-open">
             <header class="frame-bar">
@@ -27,7 +28,7 @@ pub fn OpenFrame(
                     "Countersign"
                 </a>
                 <div class="frame-end">
-                    <LinkButton href=page::login_address(&return_to)>"Log in"</LinkButton>
+                    <LinkButton href=page::login_address(&return_to)>{t!(frame.log_in)}</LinkButton>
                     <ThemeMenu theme return_to />
                 </div>
             </header>

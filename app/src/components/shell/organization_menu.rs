@@ -1,6 +1,7 @@
 //! Which organization the reader is in, and the way to the others.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Form, Glyph, Icon, Menu, MenuItem};
 
@@ -34,9 +35,9 @@ pub(super) fn OrganizationMenu(organizations: Vec<OrganizationLink>) -> impl Int
         .collect();
     let button = view! { <span>{name}</span> <Icon glyph=Glyph::ChevronsUpDown /> }.into_any();
     view! {
-        <Menu id="organization-menu" label="Switch organization" class="frame-organization" button>
+        <Menu id="organization-menu" label=t!(frame.switch_organization) class="frame-organization" button>
             <Form action="/organization" bare=true>
-                <p class="menu-label">"Organizations"</p>
+                <p class="menu-label">{t!(frame.organizations)}</p>
                 {items}
             </Form>
         </Menu>

@@ -1,6 +1,7 @@
 //! The search over any page.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{FilterForm, Glyph, Icon, Script};
 
@@ -8,7 +9,7 @@ use crate::kit::{FilterForm, Glyph, Icon, Script};
 pub const FOUND: &str = "found";
 
 /// What the search field says.
-pub const SEARCH_LABEL: &str = "Search requests, policies, people and pages";
+pub const SEARCH_LABEL: &str = t!(search.field_label);
 
 /// A link to the search page. Where scripts run, it opens the search over the page, and so does Ctrl+K.
 #[component]
@@ -18,7 +19,7 @@ pub(super) fn SearchDialog(
 ) -> impl IntoView {
     let dialog = (path != "/search").then(|| {
         view! {
-            <dialog class="dialog search-dialog" aria-label="Search">
+            <dialog class="dialog search-dialog" aria-label=t!(search.title)>
                 <FilterForm parts=FOUND>
                     <form method="get" action="/search">
                         <div class="search">
@@ -28,7 +29,7 @@ pub(super) fn SearchDialog(
                                 class="input"
                                 name="q"
                                 aria-label=SEARCH_LABEL
-                                placeholder="Search or go to…"
+                                placeholder=t!(search.placeholder)
                                 autocomplete="off"
                             />
                         </div>
@@ -42,8 +43,8 @@ pub(super) fn SearchDialog(
         <search-dialog>
             <a class="btn btn-ghost search-link" href="/search" aria-keyshortcuts="Control+K Meta+K">
                 <Icon glyph=Glyph::Search />
-                <span class="search-link-words">"Search"</span>
-                <kbd class="key" aria-hidden="true">"Ctrl K"</kbd>
+                <span class="search-link-words">{t!(search.title)}</span>
+                <kbd class="key" aria-hidden="true">{t!(search.shortcut)}</kbd>
             </a>
             {dialog}
         </search-dialog>

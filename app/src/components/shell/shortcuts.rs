@@ -31,8 +31,8 @@ impl Shortcuts {
     /// What it is called.
     pub fn label(self) -> &'static str {
         match self {
-            Self::On => "On",
-            Self::Off => "Off",
+            Self::On => t!(account.shortcuts_on),
+            Self::Off => t!(account.shortcuts_off),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Light, dark, or whatever the system says.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Form, Glyph, Icon, Menu, MenuItem};
 
@@ -42,9 +43,9 @@ impl Theme {
     /// What it is called.
     pub fn label(self) -> &'static str {
         match self {
-            Self::System => "System",
-            Self::Light => "Light",
-            Self::Dark => "Dark",
+            Self::System => t!(frame.theme_system),
+            Self::Light => t!(frame.theme_light),
+            Self::Dark => t!(frame.theme_dark),
         }
     }
 
@@ -74,14 +75,14 @@ pub(super) fn ThemeMenu(theme: Theme, return_to: String) -> impl IntoView {
     view! {
         <Menu
             id="theme-menu"
-            label=format!("Theme: {}", theme.label())
+            label=t!(frame.theme_label, theme = theme.label())
             class="btn btn-ghost btn-icon frame-theme"
             end=true
             button=view! { <Icon glyph=theme.glyph() /> }.into_any()
         >
             <Form action="/theme" bare=true>
                 <input type="hidden" name="return_to" value=return_to />
-                <p class="menu-label">"Theme"</p>
+                <p class="menu-label">{t!(frame.theme)}</p>
                 {choices}
             </Form>
         </Menu>

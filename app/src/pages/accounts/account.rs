@@ -12,6 +12,7 @@ use service::accounts::providers::{Linked, linked};
 use service::accounts::sessions::{Record, key, list_of_login};
 use service::delegations::{self, OwnDelegations};
 use service::notifications::preferences;
+use words::view;
 
 use super::second_factors::SecondFactors;
 use crate::components::accounts::{
@@ -55,26 +56,26 @@ pub fn AccountPage() -> impl IntoView {
         let Account { email, verified, mails_new_logins } = account;
         let SecondFactors { own, can_change, has_passkeys, has_password } = second_factors;
         let sections = [
-            (true, "Profile", "profile"),
-            (mail, "Email address", "email-address"),
-            (has_password, "Password", "change-password"),
-            (true, "Second factor", "second-factor"),
-            (!linked.is_empty(), "Single sign-on", "single-sign-on"),
-            (true, "Where you're logged in", "sessions"),
-            (true, "GitHub and GitLab", "code-hosts"),
-            (true, "Delegation", "delegation"),
-            (true, "Notifications", "notifications"),
-            (true, "Theme and shortcuts", "theme"),
+            (true, t!(account.profile), "profile"),
+            (mail, t!(account.email), "email-address"),
+            (has_password, t!(account.password), "change-password"),
+            (true, t!(account.second_factor), "second-factor"),
+            (!linked.is_empty(), t!(account.single_sign_on), "single-sign-on"),
+            (true, t!(account.sessions), "sessions"),
+            (true, t!(account.code_hosts), "code-hosts"),
+            (true, t!(account.delegation), "delegation"),
+            (true, t!(account.notifications), "notifications"),
+            (true, t!(account.theme_and_shortcuts), "theme"),
         ];
         let sections = sections.into_iter().filter(|(is_there, ..)| *is_there);
         let tabs = sections.map(|(_, label, id)| Tab::new(label, format!("#{id}"), false)).collect();
         view! {
-            <Title text="Your account" />
+            <Title text=t!(account.title) />
             <div class="page">
-                <PageHeader title="Your account" />
-                <ErrorSummary title="That browser wasn't logged out" errors={form::of::<EndSession>().problems(&[])} />
+                <PageHeader title=t!(account.title) />
+                <ErrorSummary title=t!(account.log_out_failed) errors={form::of::<EndSession>().problems(&[])} />
                 <div class="split split-settings">
-                    <Tabs side=true label="Your account" tabs />
+                    <Tabs side=true label=t!(account.title) tabs />
                     <div class="stack">
                         <ProfileCard viewer verified={(mail || verified).then_some(verified)} />
                         {mail.then(|| view! { <EmailCard email verified has_password is_confirmed=can_change /> })}
@@ -134,7 +135,7 @@ fn line(record: Record, here: Option<Browser>) -> Option<SessionLine> {
     let browser = here.or(data.browser);
     Some(SessionLine {
         current,
-        browser: browser.as_ref().map_or_else(|| "Unknown browser".to_owned(), Browser::in_words),
+        browser: browser.as_ref().map_or_else(|| t!(account.unknown_browser).to_owned(), Browser::in_words),
         address: browser.map(|browser| browser.address.to_string()).unwrap_or_default(),
         key: record.key,
         began: record.created_at,
@@ -149,15 +150,15 @@ fn ProfileCard(
     verified: Option<bool>,
 ) -> impl IntoView {
     let organizations: Vec<_> = viewer.memberships.iter().map(|held| held.organization.name.clone()).collect();
-    let term = if organizations.len() == 1 { "Organization" } else { "Organizations" };
+    let term = if organizations.len() == 1 { t!(account.organization) } else { t!(account.organizations) };
     view! {
-        <Card id="profile" title="Profile">
+        <Card id="profile" title=t!(account.profile)>
             <Facts>
-                <Fact term="Name">
+                <Fact term=t!(account.name)>
                     {viewer.caller.name}
-                    <p class="text-sm text-muted">"People who manage members can change your name."</p>
+                    <p class="text-sm text-muted">{t!(account.name_hint)}</p>
                 </Fact>
-                <Fact term="Email address">
+                <Fact term=t!(account.email)>
                     {viewer.email} " " {verified.map(|verified| view! { <VerifiedBadge verified /> })}
                 </Fact>
                 <Fact term>{organizations.join(", ")}</Fact>
@@ -169,26 +170,26 @@ fn ProfileCard(
 #[component]
 fn PasswordCard() -> impl IntoView {
     let form = Typed::new(form::of::<ChangePassword>());
-    let labels = [("oldPassword", "Current password"), ("newPassword", "New password")];
+    let labels = [("oldPassword", t!(account.current_password)), ("newPassword", t!(account.new_password))];
     view! {
-        <Card id="change-password" title="Password" description="You'll be logged out on other devices.">
+        <Card id="change-password" title=t!(account.password) description=t!(account.password_description)>
             <Form action={form::action::<ChangePassword>()}>
                 <ErrorSummary errors=form.problems(&labels) />
                 <FormRow>
-                    <Field name="oldPassword" label="Current password" required=true error=form.error("oldPassword")>
+                    <Field name="oldPassword" label=t!(account.current_password) required=true error=form.error("oldPassword")>
                         <TextInput kind="password" autocomplete="current-password" />
                     </Field>
                     <Field
                         name="newPassword"
-                        label="New password"
-                        hint="At least 8 characters."
+                        label=t!(account.new_password)
+                        hint=t!(account.new_password_hint)
                         required=true
                         error=form.error("newPassword")
                     >
                         <TextInput kind="password" autocomplete="new-password" />
                     </Field>
                 </FormRow>
-                <div class="actions"><Button>"Change password"</Button></div>
+                <div class="actions"><Button>{t!(account.change_password)}</Button></div>
             </Form>
         </Card>
     }
@@ -202,20 +203,20 @@ fn CodeHostsCard(names: CodeHostNames) -> impl IntoView {
     view! {
         <Card
             id="code-hosts"
-            title="GitHub and GitLab"
-            description="If a pipeline that you started opens a request, you count as the requester and can't approve it."
+            title=t!(account.code_hosts)
+            description=t!(account.code_hosts_description)
         >
             <Form action={form::action::<SetCodeHostNames>()}>
-                <ErrorSummary errors=form.problems(&[("github", "GitHub user name"), ("gitlab", "GitLab user name")]) />
+                <ErrorSummary errors=form.problems(&[("github", t!(account.github_name)), ("gitlab", t!(account.gitlab_name))]) />
                 <FormRow>
-                    <Field name="github" label="GitHub user name" error=form.error("github")>
+                    <Field name="github" label=t!(account.github_name) error=form.error("github")>
                         <TextInput value=github placeholder="octocat" autocomplete="off" />
                     </Field>
-                    <Field name="gitlab" label="GitLab user name" error=form.error("gitlab")>
+                    <Field name="gitlab" label=t!(account.gitlab_name) error=form.error("gitlab")>
                         <TextInput value=gitlab autocomplete="off" />
                     </Field>
                 </FormRow>
-                <div class="actions"><Button>"Save names"</Button></div>
+                <div class="actions"><Button>{t!(account.save_names)}</Button></div>
             </Form>
         </Card>
     }

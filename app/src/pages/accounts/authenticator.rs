@@ -4,6 +4,7 @@ use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::accounts::factors::{self, App};
+use words::view;
 
 use super::second_factors::SecondFactors;
 use crate::components::accounts::QrCode;
@@ -45,33 +46,33 @@ fn AppForm(app: App) -> impl IntoView {
     let groups: Vec<&str> = app.secret.as_bytes().chunks(4).filter_map(|group| str::from_utf8(group).ok()).collect();
     let secret = groups.join(" ");
     view! {
-        <Title text="Add authenticator app" />
+        <Title text=t!(second_factor.add_app) />
         <BareFrame>
             <Card>
                 <div class="mb-5 grid gap-1">
-                    <h1>"Add authenticator app"</h1>
-                    <p class="text-muted">"Scan this code with the app, or type the key into it."</p>
+                    <h1>{t!(second_factor.add_app)}</h1>
+                    <p class="text-muted">{t!(second_factor.add_app_description)}</p>
                 </div>
                 <div class="form">
-                    <QrCode text=app.address label="QR code for your authenticator app" />
+                    <QrCode text=app.address label=t!(second_factor.qr_code) />
                     <code class="secret">{secret}</code>
-                    <div class="actions"><CopyButton text=app.secret label="Copy key".to_owned() /></div>
+                    <div class="actions"><CopyButton text=app.secret label=t!(second_factor.copy_key).to_owned() /></div>
                     <Form action={form::action::<AddApp>()}>
-                        <ErrorSummary errors=form.problems(&[("code", "Code"), ("name", "Name")]) />
+                        <ErrorSummary errors=form.problems(&[("code", t!(second_factor.code)), ("name", t!(second_factor.name))]) />
                         <Field
                             name="code"
-                            label="Code"
-                            hint="The 6 digits that the app shows now."
+                            label=t!(second_factor.code)
+                            hint=t!(second_factor.add_app_code_hint)
                             required=true
                             error=form.error("code")
                         >
                             <TextInput autocomplete="one-time-code" attr:inputmode="numeric" autofocus=true />
                         </Field>
-                        <Field name="name" label="Name" hint="Optional, such as the device that it's on." error=form.error("name")>
+                        <Field name="name" label=t!(second_factor.name) hint=t!(second_factor.name_hint) error=form.error("name")>
                             <TextInput value=form.value("name", "") autocomplete="off" />
                         </Field>
-                        <Button variant=Variant::Primary size=Size::Large wide=true>"Add app"</Button>
-                        <LinkButton href="/account#second-factor" variant=Variant::Ghost wide=true>"Cancel"</LinkButton>
+                        <Button variant=Variant::Primary size=Size::Large wide=true>{t!(second_factor.add_app_submit)}</Button>
+                        <LinkButton href="/account#second-factor" variant=Variant::Ghost wide=true>{t!(second_factor.cancel)}</LinkButton>
                     </Form>
                 </div>
             </Card>

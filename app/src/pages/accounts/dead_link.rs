@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::shell::BareFrame;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton};
@@ -18,13 +19,13 @@ pub fn DeadLink(
 ) -> impl IntoView {
     page::answer(&Refused::not_found());
     view! {
-        <Title text="This link doesn't work" />
+        <Title text=t!(login.dead_link_title) />
         <BareFrame wide=true>
             <Card>
-                <EmptyState icon=Glyph::Unlink page=true title="This link doesn't work" text>
+                <EmptyState icon=Glyph::Unlink page=true title=t!(login.dead_link_title) text>
                     <div class="grid justify-items-center gap-4">
                         <p class="max-w-md text-sm text-muted">{children()}</p>
-                        <LinkButton href="/login">"Log in"</LinkButton>
+                        <LinkButton href="/login">{t!(login.log_in)}</LinkButton>
                     </div>
                 </EmptyState>
             </Card>

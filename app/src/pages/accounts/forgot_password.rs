@@ -3,6 +3,7 @@
 use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::shell::BareFrame;
 use crate::form::{OnceScript, Typed};
@@ -24,10 +25,10 @@ pub fn ForgotPasswordPage() -> impl IntoView {
     page::load(mail, |mail| {
         let way = if mail { Either::Left(view! { <AskForm /> }) } else { Either::Right(view! { <AskSomeone /> }) };
         view! {
-            <Title text="Reset your password" />
+            <Title text=t!(login.forgot_title) />
             <BareFrame>
                 <Card>
-                    <h1 class="mb-4">"Reset your password"</h1>
+                    <h1 class="mb-4">{t!(login.forgot_title)}</h1>
                     {way}
                 </Card>
             </BareFrame>
@@ -40,17 +41,17 @@ fn AskForm() -> impl IntoView {
     let form = Typed::new(form::of::<RequestPasswordReset>());
     view! {
         <Form action={form::action::<RequestPasswordReset>()}>
-            <ErrorSummary errors=form.problems(&[("email", "Email address")]) />
+            <ErrorSummary errors=form.problems(&[("email", t!(login.email))]) />
             <Field
                 name="email"
-                label="Email address"
-                hint="We'll send you a link. Didn't get it? Ask an admin of your organization."
+                label=t!(login.email)
+                hint=t!(login.forgot_email_hint)
                 required=true
                 error=form.error("email")
             >
                 <TextInput kind="email" value=form.value("email", "") autocomplete="username" autofocus=true />
             </Field>
-            <Button variant=Variant::Primary size=Size::Large wide=true>"Send link"</Button>
+            <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.forgot_submit)}</Button>
         </Form>
         <OnceScript />
     }
@@ -60,11 +61,11 @@ fn AskForm() -> impl IntoView {
 fn AskSomeone() -> impl IntoView {
     view! {
         <div class="grid gap-4">
-            <p>"Ask an admin of your organization for a link. They find it in Settings → Members."</p>
+            <p>{t!(login.forgot_ask_admin)}</p>
             <p class="text-muted">
-                "No admin can log in? Run this on the server: " <Code>"server admin password-link EMAIL"</Code>
+                {rich!(login.forgot_no_admin, command = <Code>"server admin password-link EMAIL"</Code>)}
             </p>
-            <LinkButton href="/login">"Log in"</LinkButton>
+            <LinkButton href="/login">{t!(login.log_in)}</LinkButton>
         </div>
     }
 }

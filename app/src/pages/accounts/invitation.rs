@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::Error;
 use service::accounts::invitations;
+use words::view;
 
 use super::dead_link::DeadLink;
 use super::providers::ProviderJoin;
@@ -35,8 +36,8 @@ pub fn InvitationPage() -> impl IntoView {
             }
             Some((secret, shown)) => Either::Left(Either::Right(view! { <JoinForm secret shown /> })),
             None => Either::Right(view! {
-                <DeadLink text="Invitation links work once and expire after 7 days. They can also be revoked.">
-                    "Already joined? Log in. Otherwise, ask for a new invitation."
+                <DeadLink text=t!(login.join_dead)>
+                    {t!(login.join_dead_next)}
                 </DeadLink>
             }),
         },
@@ -46,22 +47,17 @@ pub fn InvitationPage() -> impl IntoView {
 #[component]
 fn JoinForm(secret: String, shown: InvitationShown) -> impl IntoView {
     let form = Typed::new(form::of::<AcceptInvitation>());
-    let title = format!("Join {}", shown.organization);
+    let title = t!(login.join_title, organization = shown.organization);
     let (says, password_label, password_hint, autocomplete) = if shown.has_login {
-        ("You already have an account. Enter its password to join.", "Your password", "", "current-password")
+        (t!(login.join_description_with_account), t!(login.your_password), "", "current-password")
     } else {
-        (
-            "Choose a password to join.",
-            "Password",
-            "At least 8 characters. We recommend a password manager.",
-            "new-password",
-        )
+        (t!(login.join_description), t!(login.password), t!(login.password_hint), "new-password")
     };
-    let name_hint = if shown.has_login { "Leave empty to keep your account's name." } else { "" };
+    let name_hint = if shown.has_login { t!(login.join_name_hint) } else { "" };
     let required = !shown.has_login;
     let invitation = secret.clone();
     let names_a_field = form.error("name").or_else(|| form.error("password")).is_some();
-    let problem = if names_a_field { "" } else { "You haven't joined yet" };
+    let problem = if names_a_field { "" } else { t!(login.join_failed) };
     view! {
         <Title text=title.clone() />
         <BareFrame>
@@ -71,18 +67,18 @@ fn JoinForm(secret: String, shown: InvitationShown) -> impl IntoView {
                     <p class="text-muted">{says}</p>
                 </div>
                 <Form action={form::action::<AcceptInvitation>()}>
-                    <ErrorSummary title=problem errors=form.problems(&[("name", "Your name"), ("password", password_label)]) />
+                    <ErrorSummary title=problem errors=form.problems(&[("name", t!(login.your_name)), ("password", password_label)]) />
                     <input type="hidden" name="secret" value=secret />
-                    <Field name="email" label="Email address">
+                    <Field name="email" label=t!(login.email)>
                         <TextInput kind="email" value=shown.email autocomplete="username" attr:readonly="readonly" />
                     </Field>
-                    <Field name="name" label="Your name" hint=name_hint required error=form.error("name")>
+                    <Field name="name" label=t!(login.your_name) hint=name_hint required error=form.error("name")>
                         <TextInput value=form.value("name", "") autocomplete="name" autofocus=required />
                     </Field>
                     <Field name="password" label=password_label hint=password_hint required=true error=form.error("password")>
                         <TextInput kind="password" autocomplete=autocomplete />
                     </Field>
-                    <Button variant=Variant::Primary size=Size::Large wide=true>"Join"</Button>
+                    <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.join_submit)}</Button>
                 </Form>
                 <ProviderLinks invitation />
             </Card>

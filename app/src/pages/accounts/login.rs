@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::accounts::setup;
+use words::view;
 
 use super::passkey_login::PasskeyLogin;
 use super::providers::ProviderLogin;
@@ -45,21 +46,21 @@ fn LoginForm(next: String) -> impl IntoView {
     let first = !form.is_refused();
     let (next_for_demo, next_for_passkey, next_for_providers) = (next.clone(), next.clone(), next.clone());
     view! {
-        <Title text="Log in" />
+        <Title text=t!(login.log_in) />
         <BareFrame wide flash=form::notice().map(Flash::ok)>
             <Card>
-                <h1 class="mb-4">"Log in"</h1>
+                <h1 class="mb-4">{t!(login.log_in)}</h1>
                 <Form action={form::action::<LogIn>()}>
-                    <ErrorSummary title="You are not logged in" errors=form.problems(&[]) />
+                    <ErrorSummary title=t!(login.failed) errors=form.problems(&[]) />
                     <input type="hidden" name="next" value=next />
-                    <Field name="email" label="Email address" required=true>
+                    <Field name="email" label=t!(login.email) required=true>
                         <TextInput kind="email" value=form.value("email", "") autocomplete="username" autofocus=first />
                     </Field>
-                    <Field name="password" label="Password" required=true>
+                    <Field name="password" label=t!(login.password) required=true>
                         <TextInput kind="password" autocomplete="current-password" autofocus=!first />
                     </Field>
-                    <Button variant=Variant::Primary size=Size::Large wide=true>"Log in"</Button>
-                    <a class="link" href="/login/forgot-password">"Forgot your password?"</a>
+                    <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.log_in)}</Button>
+                    <a class="link" href="/login/forgot-password">{t!(login.forgot_password)}</a>
                 </Form>
                 <PasskeyLogin next=next_for_passkey />
                 <ProviderLinks next=next_for_providers />

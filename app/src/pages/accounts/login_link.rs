@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::Error;
 use service::accounts::providers::login_link;
+use words::view;
 
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
@@ -29,8 +30,8 @@ pub fn LoginLinkPage() -> impl IntoView {
         |secret| match secret {
             Some(secret) => Either::Left(view! { <UseForm secret /> }),
             None => Either::Right(view! {
-                <DeadLink text="Login links work once and expire after 30 minutes.">
-                    "To get a new one, run " <Code>"server admin login-link"</Code> " on the server."
+                <DeadLink text=t!(login.link_dead)>
+                    {rich!(login.link_dead_next, command = <Code>"server admin login-link"</Code>)}
                 </DeadLink>
             }),
         },
@@ -40,17 +41,17 @@ pub fn LoginLinkPage() -> impl IntoView {
 #[component]
 fn UseForm(secret: String) -> impl IntoView {
     view! {
-        <Title text="Log in" />
+        <Title text=t!(login.log_in) />
         <BareFrame>
             <Card>
                 <div class="mb-5 grid gap-1">
-                    <h1>"Log in"</h1>
-                    <p class="text-muted">"This link works once."</p>
+                    <h1>{t!(login.log_in)}</h1>
+                    <p class="text-muted">{t!(login.link_description)}</p>
                 </div>
                 <Form action={form::action::<UseLoginLink>()}>
-                    <ErrorSummary title="You are not logged in" errors={form::of::<UseLoginLink>().problems(&[])} />
+                    <ErrorSummary title=t!(login.failed) errors={form::of::<UseLoginLink>().problems(&[])} />
                     <input type="hidden" name="secret" value=secret />
-                    <Button variant=Variant::Primary size=Size::Large wide=true>"Log in"</Button>
+                    <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.log_in)}</Button>
                 </Form>
             </Card>
             <OnceScript />

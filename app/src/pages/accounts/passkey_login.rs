@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use service::accounts::factors::has_passkeys;
+use words::view;
 
 use crate::components::accounts::PasskeyStep;
 use crate::form;
@@ -23,7 +24,7 @@ pub(super) fn PasskeyLogin(
                 <input type="hidden" name="next" value=next />
                 <PasskeyStep error />
                 <Button icon=Glyph::KeyRound size=Size::Large wide=true disabled=true attr:data-passkey="">
-                    "Log in with a passkey"
+                    {t!(login.with_passkey)}
                 </Button>
             </Form>
         }

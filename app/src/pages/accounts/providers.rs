@@ -3,6 +3,7 @@
 use governance::wire::accounts::InvitationShown;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::accounts::ProviderLinks;
 use crate::components::shell::BareFrame;
@@ -18,11 +19,11 @@ pub(super) fn ProviderLogin(
     next: String,
 ) -> impl IntoView {
     view! {
-        <Title text="Log in" />
+        <Title text=t!(login.log_in) />
         <BareFrame>
             <Card>
-                <h1 class="mb-4">"Log in"</h1>
-                <ErrorSummary title="You are not logged in" errors={form::of::<LogIn>().problems(&[])} />
+                <h1 class="mb-4">{t!(login.log_in)}</h1>
+                <ErrorSummary title=t!(login.failed) errors={form::of::<LogIn>().problems(&[])} />
                 <ProviderLinks next />
             </Card>
         </BareFrame>
@@ -37,16 +38,16 @@ pub(super) fn ProviderJoin(
     /// Who is invited to what.
     shown: InvitationShown,
 ) -> impl IntoView {
-    let title = format!("Join {}", shown.organization);
+    let title = t!(login.join_title, organization = shown.organization);
     view! {
         <Title text=title.clone() />
         <BareFrame>
             <Card>
                 <div class="mb-5 grid gap-1">
                     <h1>{title}</h1>
-                    <p class="text-muted">{format!("Log in as {} to join.", shown.email)}</p>
+                    <p class="text-muted">{t!(login.join_description_with_provider, email = shown.email)}</p>
                 </div>
-                <ErrorSummary title="You haven't joined yet" errors={form::of::<AcceptInvitation>().problems(&[])} />
+                <ErrorSummary title=t!(login.join_failed) errors={form::of::<AcceptInvitation>().problems(&[])} />
                 <ProviderLinks invitation=secret />
             </Card>
         </BareFrame>

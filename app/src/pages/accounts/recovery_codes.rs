@@ -3,6 +3,7 @@
 use leptos::either::Either;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::shell::{BareFrame, Flash};
 use crate::kit::{Card, CopyButton, LinkButton, Notice, Size, Tone, Variant};
@@ -31,18 +32,18 @@ pub fn RecoveryCodesPage() -> impl IntoView {
 #[component]
 fn Codes(codes: String) -> impl IntoView {
     view! {
-        <Title text="Your recovery codes" />
+        <Title text=t!(second_factor.codes_title) />
         <BareFrame flash=form::notice().map(Flash::ok)>
             <Card>
-                <h1 class="mb-4">"Your recovery codes"</h1>
+                <h1 class="mb-4">{t!(second_factor.codes_title)}</h1>
                 <div class="form">
-                    <p>"If you lose your passkeys and your phone, log in with one of these codes. Each works once."</p>
+                    <p>{t!(second_factor.codes_purpose)}</p>
                     <Notice tone=Tone::Warn>
-                        <p>"Save them now, such as in your password manager. You won't see them again."</p>
+                        <p>{t!(second_factor.codes_save_now)}</p>
                     </Notice>
                     <pre class="secret">{codes.clone()}</pre>
-                    <div class="actions"><CopyButton text=codes label="Copy codes".to_owned() /></div>
-                    <LinkButton href="/" variant=Variant::Primary size=Size::Large wide=true>"I saved them"</LinkButton>
+                    <div class="actions"><CopyButton text=codes label=t!(second_factor.copy_codes).to_owned() /></div>
+                    <LinkButton href="/" variant=Variant::Primary size=Size::Large wide=true>{t!(second_factor.codes_saved)}</LinkButton>
                 </div>
             </Card>
         </BareFrame>

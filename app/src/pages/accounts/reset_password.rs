@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::Error;
 use service::accounts::recovery;
+use words::view;
 
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
@@ -29,8 +30,8 @@ pub fn ResetPasswordPage() -> impl IntoView {
         |found| match found {
             Some((secret, email)) => Either::Left(view! { <PasswordForm secret email /> }),
             None => Either::Right(view! {
-                <DeadLink text="Links for a new password work once, and expire.">
-                    "Still need a new password? " <a class="link" href="/login/forgot-password">"Get another link"</a> "."
+                <DeadLink text=t!(login.reset_dead)>
+                    {rich!(login.reset_dead_next, link = <a class="link" href="/login/forgot-password">{t!(login.reset_dead_link)}</a>)}
                 </DeadLink>
             }),
         },
@@ -41,29 +42,29 @@ pub fn ResetPasswordPage() -> impl IntoView {
 fn PasswordForm(secret: String, email: String) -> impl IntoView {
     let form = Typed::new(form::of::<ResetPassword>());
     view! {
-        <Title text="Choose a new password" />
+        <Title text=t!(login.reset_title) />
         <BareFrame>
             <Card>
                 <div class="mb-5 grid gap-1">
-                    <h1>"Choose a new password"</h1>
-                    <p class="text-muted">"You'll be logged out on all devices."</p>
+                    <h1>{t!(login.reset_title)}</h1>
+                    <p class="text-muted">{t!(login.reset_description)}</p>
                 </div>
                 <Form action={form::action::<ResetPassword>()}>
-                    <ErrorSummary errors=form.problems(&[("password", "New password")]) />
+                    <ErrorSummary errors=form.problems(&[("password", t!(login.new_password))]) />
                     <input type="hidden" name="secret" value=secret />
-                    <Field name="email" label="Email address">
+                    <Field name="email" label=t!(login.email)>
                         <TextInput kind="email" value=email autocomplete="username" attr:readonly="readonly" />
                     </Field>
                     <Field
                         name="password"
-                        label="New password"
-                        hint="At least 8 characters. We recommend a password manager."
+                        label=t!(login.new_password)
+                        hint=t!(login.password_hint)
                         required=true
                         error=form.error("password")
                     >
                         <TextInput kind="password" autocomplete="new-password" autofocus=true />
                     </Field>
-                    <Button variant=Variant::Primary size=Size::Large wide=true>"Change password"</Button>
+                    <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.reset_submit)}</Button>
                 </Form>
             </Card>
             <OnceScript />

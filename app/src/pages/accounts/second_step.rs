@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::Error;
 use service::accounts::factors;
+use words::view;
 
 use super::second_factors::SecondFactors;
 use crate::components::accounts::{AddFactor, ConfirmFirst, ProveFields, code_label};
@@ -53,15 +54,15 @@ impl SecondStep {
 fn ProveForm(ways: Ways, next: String) -> impl IntoView {
     let form = Typed::new(form::of::<FinishLogin>());
     view! {
-        <Title text="Confirm it's you" />
+        <Title text=t!(second_factor.login_title) />
         <BareFrame>
             <Card>
-                <h1 class="mb-4">"Confirm it's you"</h1>
+                <h1 class="mb-4">{t!(second_factor.login_title)}</h1>
                 <Form action={form::action::<FinishLogin>()}>
-                    <ErrorSummary title="You are not logged in" errors=form.problems(&[("code", code_label(ways))]) />
+                    <ErrorSummary title=t!(login.failed) errors=form.problems(&[("code", code_label(ways))]) />
                     <input type="hidden" name="next" value=next />
                     <ProveFields ways form autofocus=true />
-                    <Button variant=Variant::Primary size=Size::Large wide=true>"Continue"</Button>
+                    <Button variant=Variant::Primary size=Size::Large wide=true>{t!(second_factor.login_submit)}</Button>
                 </Form>
                 <StartAgain />
             </Card>
@@ -79,13 +80,13 @@ fn AddFirst(second_factors: SecondFactors, others: Vec<Membership>, next: String
         view! { <ConfirmFirst ways=Ways::from(&own) has_password next=page::login_address(&next) /> }.into_any()
     };
     view! {
-        <Title text="Add a second factor" />
+        <Title text=t!(second_factor.required_title) />
         <BareFrame flash=form::notice().map(Flash::ok)>
             <Card>
                 <div class="mb-5 grid gap-1">
-                    <h1>"Add a second factor"</h1>
+                    <h1>{t!(second_factor.required_title)}</h1>
                     <p class="text-muted">
-                        "Your organization requires a passkey or an authenticator app. You'll use it when you log in."
+                        {t!(second_factor.required_description)}
                     </p>
                 </div>
                 <div class="form">{change}</div>
@@ -104,7 +105,7 @@ fn OtherOrganizations(others: Vec<Membership>) -> impl IntoView {
         let (id, name) = (held.organization.id.to_string(), held.organization.name);
         view! {
             <Button name="organization" value=id wide=true>
-                {format!("Open {name}")}
+                {t!(second_factor.open_other_organization, organization = name)}
             </Button>
         }
     };
@@ -123,7 +124,7 @@ fn OtherOrganizations(others: Vec<Membership>) -> impl IntoView {
 fn StartAgain() -> impl IntoView {
     view! {
         <Form action="/logout" bare=true class="mt-4">
-            <Button variant=Variant::Ghost wide=true>"Cancel"</Button>
+            <Button variant=Variant::Ghost wide=true>{t!(second_factor.cancel)}</Button>
         </Form>
     }
 }

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::Error;
 use service::accounts::setup;
+use words::view;
 
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
@@ -32,10 +33,8 @@ pub fn SetupPage() -> impl IntoView {
         |secret| match secret {
             Some(secret) => Either::Left(view! { <SetupForm secret /> }),
             None => Either::Right(view! {
-                <DeadLink text="Set-up links work once and expire after 30 minutes.">
-                    "Already set up? Log in. Otherwise, print a new link on the server with "
-                    <Code>"server admin setup-link"</Code> ", in a checkout "
-                    <Code>"script/server admin setup-link"</Code> "."
+                <DeadLink text=t!(login.setup_dead)>
+                    {rich!(login.setup_dead_next, command = <Code>"server admin setup-link"</Code>, checkout_command = <Code>"script/server admin setup-link"</Code>)}
                 </DeadLink>
             }),
         },
@@ -46,43 +45,42 @@ pub fn SetupPage() -> impl IntoView {
 fn SetupForm(secret: String) -> impl IntoView {
     let form = Typed::new(form::of::<SetUp>());
     let labels = [
-        ("organization", "Organization"),
-        ("timezone", "Time zone"),
-        ("name", "Your name"),
-        ("email", "Email address"),
-        ("password", "Password"),
+        ("organization", t!(login.organization)),
+        ("timezone", t!(login.time_zone)),
+        ("name", t!(login.your_name)),
+        ("email", t!(login.email)),
+        ("password", t!(login.password)),
     ];
     view! {
-        <Title text="Set up Countersign" />
+        <Title text=t!(login.setup_title) />
         <BareFrame wide=true>
             <Card>
                 <div class="mb-5 grid gap-1">
-                    <h1>"Set up Countersign"</h1>
-                    <p class="text-muted">"Create your organization. You'll be its owner, and can invite other \
-                     people."</p>
+                    <h1>{t!(login.setup_title)}</h1>
+                    <p class="text-muted">{t!(login.setup_description)}</p>
                 </div>
                 <Form action={form::action::<SetUp>()}>
                     <ErrorSummary errors=form.problems(&labels) />
                     <input type="hidden" name="secret" value=secret />
-                    <Field name="organization" label="Organization" required=true error=form.error("organization")>
+                    <Field name="organization" label=t!(login.organization) required=true error=form.error("organization")>
                         <TextInput value=form.value("organization", "") autocomplete="organization" autofocus=true />
                     </Field>
                     <Field
                         name="timezone"
-                        label="Time zone"
-                        hint="Default time zone for policy schedules."
+                        label=t!(login.time_zone)
+                        hint=t!(login.time_zone_hint)
                         error=form.error("timezone")
                     >
                         <OwnZone form />
                     </Field>
                     <ZoneList id=ZONES />
-                    <Field name="name" label="Your name" required=true error=form.error("name")>
+                    <Field name="name" label=t!(login.your_name) required=true error=form.error("name")>
                         <TextInput value=form.value("name", "") autocomplete="name" />
                     </Field>
                     <Field
                         name="email"
-                        label="Email address"
-                        hint="You'll use this to log in."
+                        label=t!(login.email)
+                        hint=t!(login.setup_email_hint)
                         required=true
                         error=form.error("email")
                     >
@@ -91,15 +89,15 @@ fn SetupForm(secret: String) -> impl IntoView {
                     {has_passwords().then(|| view! {
                         <Field
                             name="password"
-                            label="Password"
-                            hint="At least 8 characters. We recommend a password manager."
+                            label=t!(login.password)
+                            hint=t!(login.password_hint)
                             required=true
                             error=form.error("password")
                         >
                             <TextInput kind="password" autocomplete="new-password" />
                         </Field>
                     })}
-                    <Button variant=Variant::Primary size=Size::Large wide=true>"Create organization"</Button>
+                    <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.setup_submit)}</Button>
                 </Form>
             </Card>
             <OnceScript />

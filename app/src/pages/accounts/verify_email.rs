@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::Error;
 use service::accounts::email;
+use words::view;
 
 use super::dead_link::DeadLink;
 use crate::components::shell::BareFrame;
@@ -29,10 +30,8 @@ pub fn VerifyEmailPage() -> impl IntoView {
         |found| match found {
             Some((secret, email)) => Either::Left(view! { <VerifyForm secret email /> }),
             None => Either::Right(view! {
-                <DeadLink text="Links that verify an email address work once, within an hour, and only for the account that \
-                asked for them.">
-                    "You can get another link in "
-                    <a class="link" href="/account">"your account"</a> "."
+                <DeadLink text=t!(login.verify_dead)>
+                    {rich!(login.verify_dead_next, link = <a class="link" href="/account">{t!(login.verify_dead_link)}</a>)}
                 </DeadLink>
             }),
         },
@@ -42,20 +41,20 @@ pub fn VerifyEmailPage() -> impl IntoView {
 #[component]
 fn VerifyForm(secret: String, email: String) -> impl IntoView {
     view! {
-        <Title text="Verify your email address" />
+        <Title text=t!(login.verify_title) />
         <BareFrame>
             <Card>
                 <div class="mb-5 grid gap-1">
-                    <h1>"Verify your email address"</h1>
-                    <p class="text-muted">"You'll log in with " <strong>{email}</strong> "."</p>
+                    <h1>{t!(login.verify_title)}</h1>
+                    <p class="text-muted">{rich!(login.verify_description, email = <strong>{email}</strong>)}</p>
                 </div>
                 <Form action={form::action::<VerifyEmail>()}>
                     <ErrorSummary
-                        title="The address wasn't verified"
+                        title=t!(login.verify_failed)
                         errors={form::of::<VerifyEmail>().problems(&[])}
                     />
                     <input type="hidden" name="secret" value=secret />
-                    <Button variant=Variant::Primary size=Size::Large wide=true>"Verify email address"</Button>
+                    <Button variant=Variant::Primary size=Size::Large wide=true>{t!(login.verify_submit)}</Button>
                 </Form>
             </Card>
             <OnceScript />

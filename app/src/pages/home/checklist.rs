@@ -3,6 +3,7 @@
 use governance::Permission;
 use leptos::prelude::*;
 use service::home::SetUp;
+use words::view;
 
 use crate::kit::{Card, Glyph, Icon, LinkButton, Size, Variant};
 use crate::session::Viewer;
@@ -21,37 +22,37 @@ fn steps(set_up: SetUp, pending: bool) -> [Step; 5] {
     [
         Step {
             done: set_up.has_target,
-            title: "Add a project",
-            says: "With the environments that you deploy to.",
-            way: ("/settings/projects/new", "Add project"),
+            title: t!(home.project_title),
+            says: t!(home.project_text),
+            way: ("/settings/projects/new", t!(home.project_link)),
             needs: Permission::ResourcesManage,
         },
         Step {
             done: set_up.is_protected,
-            title: "Require approval",
-            says: "Create a policy and choose where it applies.",
-            way: ("/approval-policies/new", "Create policy"),
+            title: t!(home.policy_title),
+            says: t!(home.policy_text),
+            way: ("/approval-policies/new", t!(home.policy_link)),
             needs: Permission::PoliciesManage,
         },
         Step {
             done: set_up.has_approvers,
-            title: "Invite approvers",
-            says: "People can't approve their own requests, unless a policy allows it.",
-            way: ("/settings/invitations", "Invite people"),
+            title: t!(home.invite_title),
+            says: t!(home.invite_text),
+            way: ("/settings/invitations", t!(home.invite_link)),
             needs: Permission::MembersManage,
         },
         Step {
             done: pending,
-            title: "Request a change",
-            says: "Here, or from your pipeline with a service account.",
-            way: ("/requests/new", "New request"),
+            title: t!(home.request_title),
+            says: t!(home.request_text),
+            way: ("/requests/new", t!(home.request_link)),
             needs: Permission::RequestsOpen,
         },
         Step {
             done: false,
-            title: "Get the first approval",
-            says: "Approvers are notified and find the request here.",
-            way: ("/approvals?view=pending", "View requests"),
+            title: t!(home.approval_title),
+            says: t!(home.approval_text),
+            way: ("/approvals?view=pending", t!(home.approval_link)),
             needs: Permission::RequestsOpen,
         },
     ]
@@ -68,11 +69,12 @@ pub fn Checklist(
     let steps = steps(set_up, pending);
     let done = steps.iter().filter(|step| step.done).count();
     let next = steps.iter().position(|step| !step.done && viewer.may(step.needs));
-    let description = format!("{done} of {} steps done", steps.len());
+    let description = t!(home.checklist_progress, done, total = steps.len());
     let items = steps.into_iter().enumerate().map(|(place, step)| {
         let Step { done, title, says, way: (href, label), needs } = step;
         let variant = if next == Some(place) { Variant::Primary } else { Variant::Secondary };
-        let (glyph, state) = if done { (Glyph::CircleCheck, "Done") } else { (Glyph::Circle, "To do") };
+        let (glyph, state) =
+            if done { (Glyph::CircleCheck, t!(home.step_done)) } else { (Glyph::Circle, t!(home.step_to_do)) };
         let way = (!done && viewer.may(needs))
             .then(|| view! { <LinkButton href size=Size::Small variant>{label}</LinkButton> });
         view! {
@@ -88,7 +90,7 @@ pub fn Checklist(
     });
     let items = items.collect_view();
     view! {
-        <Card title="Set up your first approval policy" description flush=true>
+        <Card title=t!(home.checklist_title) description flush=true>
             <ol class="steps">{items}</ol>
         </Card>
     }

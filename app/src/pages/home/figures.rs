@@ -5,6 +5,7 @@ use std::cmp::Ordering;
 use governance::insights::Period;
 use leptos::prelude::*;
 use service::insights::{Compared, Recent};
+use words::view;
 
 use crate::components::insights::short;
 use crate::kit::{Card, LinkButton, Size, Stat};
@@ -27,32 +28,32 @@ pub fn Figures(
     let age = oldest_pending.map(|opened| u64::try_from((moment.now - opened).num_seconds()).unwrap_or_default());
     let length = |seconds: Option<u64>| seconds.map_or_else(|| "–".to_owned(), short);
     let insights = Wanted { period: Period::Week, until: None }.page();
-    let all = view! { <LinkButton href=insights size=Size::Small>"View insights"</LinkButton> };
+    let all = view! { <LinkButton href=insights size=Size::Small>{t!(home.view_insights)}</LinkButton> };
     view! {
-        <Card title="Last 7 days" description="Compared with the 7 days before." actions=all.into_any()>
+        <Card title=t!(home.figures_title) description=t!(home.figures_description) actions=all.into_any()>
             <div class="figures">
                 <Stat
-                    label="Requests decided"
+                    label=t!(home.requests_decided)
                     value=decided.now.to_string()
                     note=more_or_fewer(decided)
                     href=decisions.clone()
                 />
                 <Stat
-                    label="Median time to decision"
+                    label=t!(home.median_time)
                     value=length(median_seconds.now)
                     note=faster_or_slower(median_seconds)
                     href=decisions
                 />
                 <Stat
-                    label="Skipped approvals"
+                    label=t!(home.skipped_approvals)
                     value=skipped.now.to_string()
                     note=more_or_fewer(skipped)
                     href=sessions
                 />
                 <Stat
-                    label="Oldest pending request"
+                    label=t!(home.oldest_pending)
                     value=length(age)
-                    note=format!("{pending} pending now")
+                    note=t!(home.pending_now, count = pending)
                     href="/approvals?view=pending&order=oldest"
                 />
             </div>
@@ -64,9 +65,9 @@ pub fn Figures(
 fn more_or_fewer(count: Compared<u64>) -> String {
     let change = count.now.abs_diff(count.before);
     match count.now.cmp(&count.before) {
-        Ordering::Greater => format!("{change} more"),
-        Ordering::Less => format!("{change} fewer"),
-        Ordering::Equal => "No change".to_owned(),
+        Ordering::Greater => t!(home.more, change),
+        Ordering::Less => t!(home.fewer, change),
+        Ordering::Equal => t!(home.no_change).to_owned(),
     }
 }
 
@@ -76,9 +77,10 @@ fn faster_or_slower(seconds: Compared<Option<u64>>) -> String {
     let change = now.abs_diff(before);
     // Each is off by 3 % at most.
     if change * 16 <= before {
-        return "No change".to_owned();
+        return t!(home.no_change).to_owned();
     }
-    format!("{} {}", short(change), if now < before { "faster" } else { "slower" })
+    let change = short(change);
+    if now < before { t!(home.faster, change) } else { t!(home.slower, change) }
 }
 
 #[cfg(test)]

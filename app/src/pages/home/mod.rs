@@ -7,6 +7,7 @@ mod task;
 
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use crate::components::shell::BareFrame;
 use crate::kit::{Card, Code, EmptyState, Glyph};
@@ -26,18 +27,17 @@ pub fn Home() -> impl IntoView {
 #[component]
 fn SetupNeeded() -> impl IntoView {
     view! {
-        <Title text="Set up Countersign" />
+        <Title text=t!(login.setup_title) />
         <BareFrame wide=true>
             <Card>
                 <EmptyState
                     icon=Glyph::Building2
                     page=true
-                    title="Countersign is not set up yet"
-                    text="The server printed a one-time set-up link when it started. Open it to create the first organization and its owner. It works for 30 minutes."
+                    title=t!(login.not_set_up_title)
+                    text=t!(login.not_set_up_text)
                 >
                     <p class="text-sm text-muted">
-                        "Lost the link? Run " <Code>"server admin setup-link"</Code>
-                        " to get a new one. In a checkout, run " <Code>"script/server admin setup-link"</Code> "."
+                        {rich!(login.not_set_up_lost_link, command = <Code>"server admin setup-link"</Code>, checkout_command = <Code>"script/server admin setup-link"</Code>)}
                     </p>
                 </EmptyState>
             </Card>

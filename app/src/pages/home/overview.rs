@@ -13,6 +13,7 @@ use service::insights::{self, Recent};
 use service::page::Seek;
 use service::requests::{self, Counts, Filter, Order, Status};
 use service::{Caller, System};
+use words::view;
 
 use super::checklist::Checklist;
 use super::figures::Figures;
@@ -122,15 +123,15 @@ fn body(today: Today) -> impl IntoView {
     let actions = viewer.may(Permission::RequestsOpen).then(|| {
         // While there are steps to do, the next one is the primary button.
         let variant = if set_up.is_some() { Variant::Secondary } else { Variant::Primary };
-        view! { <LinkButton href="/requests/new" variant icon=Glyph::Plus>"New request"</LinkButton> }
+        view! { <LinkButton href="/requests/new" variant icon=Glyph::Plus>{t!(home.new_request)}</LinkButton> }
     });
     let Running { mine, others } = running;
     let active = mine.is_some() || !others.is_empty();
     let (pending, open) = (counts.pending, counts.mine);
     view! {
-        <Title text="Home" />
+        <Title text=t!(home.title) />
         <div class="page">
-            <PageHeader title="Home" actions=view! { {actions} }.into_any() />
+            <PageHeader title=t!(home.title) actions=view! { {actions} }.into_any() />
             <div id="home" class="stack" data-live="" data-live-requests="" data-live-sessions="">
                 {set_up.map(|set_up| view! { <Checklist set_up pending={pending > 0} viewer=viewer.clone() /> })}
                 <NeedsYou counts approvals reviews follow_ups me moment />
@@ -168,21 +169,19 @@ fn NeedsYou(
         }
         .into_any()
     };
-    let all = (counts.waiting_for_me > MOST).then(|| format!("View all {} requests", counts.waiting_for_me));
+    let all = (counts.waiting_for_me > MOST).then(|| t!(home.view_all_waiting, count = counts.waiting_for_me));
     let all = all.map(|says| view! { <LinkButton href="/approvals" size=Size::Small>{says}</LinkButton> });
-    view! { <Card title="Needs you" flush=true actions=view! { {all} }.into_any()>{list}</Card> }
+    view! { <Card title=t!(home.needs_you) flush=true actions=view! { {all} }.into_any()>{list}</Card> }
 }
 
 fn nothing(counts: &Counts) -> AnyView {
     let text = match counts.pending {
-        0 => "No pending requests.".to_owned(),
-        1 => "1 request is waiting for other people.".to_owned(),
-        many => format!("{many} requests are waiting for other people."),
+        0 => t!(home.none_pending).to_owned(),
+        many => t!(home.pending_for_others, count = many),
     };
     let pending = (counts.pending > 0)
-        .then(|| view! { <LinkButton href="/approvals?view=pending">"View all pending"</LinkButton> });
-    view! { <EmptyState icon=Glyph::CheckCheck title="Nothing needs your approval" text>{pending}</EmptyState> }
-        .into_any()
+        .then(|| view! { <LinkButton href="/approvals?view=pending">{t!(home.view_all_pending)}</LinkButton> });
+    view! { <EmptyState icon=Glyph::CheckCheck title=t!(home.empty_title) text>{pending}</EmptyState> }.into_any()
 }
 
 /// The reader's own requests, unless there are none.
@@ -195,11 +194,12 @@ fn OwnRequests(
     moment: Moment,
 ) -> impl IntoView {
     (!requests.is_empty()).then(|| {
-        let all = (open > requests.len() as u64)
-            .then(|| view! { <LinkButton href="/approvals?view=mine" size=Size::Small>"View all"</LinkButton> });
+        let all = (open > requests.len() as u64).then(
+            || view! { <LinkButton href="/approvals?view=mine" size=Size::Small>{t!(home.view_all)}</LinkButton> },
+        );
         let rows = requests.into_iter().map(move |request| view! { <RequestRow request me moment own=true /> });
         view! {
-            <Card title="My requests" flush=true actions=view! { {all} }.into_any()>
+            <Card title=t!(home.my_requests) flush=true actions=view! { {all} }.into_any()>
                 <ul class="rows">{rows.collect_view()}</ul>
             </Card>
         }
@@ -211,6 +211,6 @@ fn OwnRequests(
 fn Troubles(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
     (!requests.is_empty()).then(|| {
         let rows = requests.into_iter().map(move |request| view! { <RequestRow request me moment /> });
-        view! { <Card title="Failed or expired today" flush=true><ul class="rows">{rows.collect_view()}</ul></Card> }
+        view! { <Card title=t!(home.failed_today) flush=true><ul class="rows">{rows.collect_view()}</ul></Card> }
     })
 }

@@ -5,6 +5,7 @@ use governance::wire::break_glass::SessionView;
 use leptos::prelude::*;
 use service::break_glass::{Mine, Other};
 use service::home::OwnFollowUp;
+use words::view;
 
 use crate::components::markdown;
 use crate::components::plain_text::one_line;
@@ -38,11 +39,17 @@ fn Task(
 /// A session that the reader can review.
 #[component]
 pub fn ReviewTask(session: SessionView, moment: Moment) -> impl IntoView {
-    let title = format!("Review break-glass session of {}", visible(&session.holder.name).0);
+    let title = t!(home.review_session, holder = visible(&session.holder.name).0);
     let reason = one_line(&session.reason);
     let late = session.review_due.is_some_and(|due| due <= moment.now);
     let due = session.review_due.map(|due| {
-        view! { <span class=late.then_some("row-soon")>{if late { "Was due " } else { "Due " }} {moment.distance(due)}</span> }
+        let when = moment.distance(due);
+        let says = if late {
+            view! { {rich!(home.was_due, when)} }.into_any()
+        } else {
+            view! { {rich!(home.due, when)} }.into_any()
+        };
+        view! { <span class=late.then_some("row-soon")>{says}</span> }
     });
     view! {
         <Task id=format!("review-{}", session.id) icon=Glyph::Siren href=format!("/break-glass/{}", session.id) title>
@@ -57,7 +64,8 @@ pub fn ReviewTask(session: SessionView, moment: Moment) -> impl IntoView {
 pub fn FollowUpTask(follow_up: OwnFollowUp, moment: Moment) -> impl IntoView {
     let OwnFollowUp { id, session, what, due } = follow_up;
     let late = due < moment.local(moment.now).date_naive();
-    let says = format!("{} {}", if late { "Was due" } else { "Due" }, day_in_words(due));
+    let when = day_in_words(due);
+    let says = if late { t!(home.was_due, when) } else { t!(home.due, when) };
     view! {
         <Task
             id=format!("follow-up-{id}")
@@ -65,7 +73,7 @@ pub fn FollowUpTask(follow_up: OwnFollowUp, moment: Moment) -> impl IntoView {
             href=format!("/break-glass/{session}#session-review")
             title=markdown::plain(&what)
         >
-            <span>"Break-glass follow-up"</span>
+            <span>{t!(home.follow_up)}</span>
             <span class=late.then_some("row-soon")>{says}</span>
         </Task>
     }
@@ -74,14 +82,14 @@ pub fn FollowUpTask(follow_up: OwnFollowUp, moment: Moment) -> impl IntoView {
 /// The sessions in which approvals are skipped now.
 #[component]
 pub fn ActiveSessions(mine: Option<Mine>, others: Vec<Other>, moment: Moment) -> impl IntoView {
-    let mine = mine.map(|session| (session.id, "Your session".to_owned(), session.ends_at));
+    let mine = mine.map(|session| (session.id, t!(home.your_session).to_owned(), session.ends_at));
     let others = others.into_iter().map(|session| (session.id, visible(&session.holder).0, session.ends_at));
     let rows = mine.into_iter().chain(others).map(move |(id, title, ends_at)| {
         view! {
             <Task id=format!("session-{id}") icon=Glyph::Siren href=format!("/break-glass/{id}") title hazard=true>
-                <span>"Ends " {moment.distance(ends_at)}</span>
+                <span>{rich!(home.session_ends, when = moment.distance(ends_at))}</span>
             </Task>
         }
     });
-    view! { <Card title="Active break-glass" flush=true><ul class="rows">{rows.collect_view()}</ul></Card> }
+    view! { <Card title=t!(home.active_sessions) flush=true><ul class="rows">{rows.collect_view()}</ul></Card> }
 }

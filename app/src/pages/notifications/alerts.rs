@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
 use service::page::Seek;
+use words::view;
 
 use super::list::tabs;
 use crate::components::notifications::AlertLine;
@@ -51,7 +52,7 @@ fn show(told: Told) -> impl IntoView {
     let older = next.as_deref().map(|next| at(Some(next)));
     let here = at(after.as_deref());
     let count = items.len();
-    let summary = format!("{count} {}", if count == 1 { "alert" } else { "alerts" });
+    let summary = t!(notifications.alerts_page_summary, count);
     // What comes while this page is read stays unread.
     let until = items.first().map(|first| first.event.sequence).filter(|_| unread.1 > 0 && newest.is_none());
     let back = here.clone();
@@ -60,7 +61,7 @@ fn show(told: Told) -> impl IntoView {
             <Form action={form::action::<MarkAlertsRead>()} bare=true>
                 <input type="hidden" name="until" value=until.to_string() />
                 <input type="hidden" name="next" value=back />
-                <Button icon=Glyph::CheckCheck>"Mark all as read"</Button>
+                <Button icon=Glyph::CheckCheck>{t!(notifications.mark_all_read)}</Button>
             </Form>
         }
     });
@@ -68,8 +69,8 @@ fn show(told: Told) -> impl IntoView {
         view! {
             <EmptyState
                 icon=Glyph::Siren
-                title="No security alerts"
-                text="The security team is alerted here about break-glass, overdue reviews and a changed audit log."
+                title=t!(notifications.alerts_empty_title)
+                text=t!(notifications.alerts_empty_text)
             />
         }
         .into_any()
@@ -77,14 +78,14 @@ fn show(told: Told) -> impl IntoView {
         days(&items, &here, moment).into_any()
     };
     view! {
-        <Title text="Alerts" />
+        <Title text=t!(notifications.alerts) />
         <div class="page page-narrow">
             <PageHeader
-                title="Notifications"
-                description="Security alerts can't be turned off."
+                title=t!(notifications.title)
+                description=t!(notifications.alerts_description)
                 actions=view! { {mark_all} }.into_any()
             />
-            <Tabs label="Notifications" tabs=tabs("/notifications/alerts", unread) />
+            <Tabs label=t!(notifications.title) tabs=tabs("/notifications/alerts", unread) />
             <Card flush=true>{list}</Card>
             <Pagination newest older summary />
         </div>

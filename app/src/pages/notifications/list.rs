@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
 use service::page::Seek;
+use words::view;
 
 use crate::components::notifications::NotificationLine;
 use crate::kit::{Button, Card, EmptyState, Form, Glyph, LinkButton, PageHeader, Pagination, Tab, Tabs};
@@ -65,7 +66,7 @@ fn show(told: Told) -> impl IntoView {
     let Told { found: Page { items, next: further }, only_unread, unread, alerts, moment, .. } = told;
     let tabs = tabs(if only_unread { UNREAD } else { ALL }, (unread, alerts));
     let count = items.len();
-    let summary = format!("{count} {}", if count == 1 { "notification" } else { "notifications" });
+    let summary = t!(notifications.page_summary, count);
     // What comes while this page is read stays unread.
     let until = items.first().map(|first| first.at);
     // What was counted may have been read since: the lines decide, where they are all.
@@ -75,24 +76,24 @@ fn show(told: Told) -> impl IntoView {
             <Form action={form::action::<MarkNotificationsRead>()} bare=true>
                 <input type="hidden" name="until" value=until.to_rfc3339() />
                 <input type="hidden" name="next" value=next />
-                <Button icon=Glyph::CheckCheck>"Mark all as read"</Button>
+                <Button icon=Glyph::CheckCheck>{t!(notifications.mark_all_read)}</Button>
             </Form>
         }
     });
     let actions = view! {
-        <LinkButton href="/account#notifications" icon=Glyph::Settings>"Notification settings"</LinkButton>
+        <LinkButton href="/account#notifications" icon=Glyph::Settings>{t!(notifications.settings)}</LinkButton>
         {mark_all}
     };
     let list = if items.is_empty() { nothing(only_unread).into_any() } else { days(&items, &here, moment).into_any() };
     view! {
-        <Title text="Notifications" />
+        <Title text=t!(notifications.title) />
         <div class="page page-narrow">
             <PageHeader
-                title="Notifications"
-                description="Updates on requests you're involved in."
+                title=t!(notifications.title)
+                description=t!(notifications.description)
                 actions=actions.into_any()
             />
-            <Tabs label="Notifications" tabs />
+            <Tabs label=t!(notifications.title) tabs />
             <Card flush=true>{list}</Card>
             <Pagination newest older summary />
         </div>
@@ -106,27 +107,27 @@ const ALERTS: &str = "/notifications/alerts";
 /// What there is to read; `unread` are the numbers of notifications and of alerts.
 pub(super) fn tabs(current: &str, unread: (u64, u64)) -> Vec<Tab> {
     vec![
-        Tab::new("All", ALL, current == ALL),
-        Tab::new("Unread", UNREAD, current == UNREAD).count(unread.0),
-        Tab::new("Alerts", ALERTS, current == ALERTS).count(unread.1),
+        Tab::new(t!(notifications.tab_all), ALL, current == ALL),
+        Tab::new(t!(notifications.unread), UNREAD, current == UNREAD).count(unread.0),
+        Tab::new(t!(notifications.alerts), ALERTS, current == ALERTS).count(unread.1),
     ]
 }
 
 fn nothing(only_unread: bool) -> impl IntoView {
     if only_unread {
         return view! {
-            <EmptyState icon=Glyph::Bell title="You're up to date" text="New updates on your requests appear here.">
-                <LinkButton href="/notifications">"All notifications"</LinkButton>
+            <EmptyState icon=Glyph::Bell title=t!(notifications.all_read_title) text=t!(notifications.all_read_text)>
+                <LinkButton href="/notifications">{t!(notifications.all_notifications)}</LinkButton>
             </EmptyState>
         };
     }
     view! {
         <EmptyState
             icon=Glyph::Bell
-            title="No notifications yet"
-            text="You'll get updates when a request needs your approval, and on requests you're involved in."
+            title=t!(notifications.empty_title)
+            text=t!(notifications.empty_text)
         >
-            <LinkButton href="/approvals">"Approvals"</LinkButton>
+            <LinkButton href="/approvals">{t!(notifications.empty_link)}</LinkButton>
         </EmptyState>
     }
 }

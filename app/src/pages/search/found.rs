@@ -6,6 +6,7 @@ use governance::ids::OrganizationId;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use service::search::{Found, FoundMember, MOST, Words};
+use words::view;
 
 use super::places::{SitePage, open_to};
 use crate::actions::page_of;
@@ -43,8 +44,9 @@ pub fn Results(viewer: Viewer, text: String, found: Found) -> impl IntoView {
     let Found { requests, policies, members, teams, places } = found;
     let pages = open_to(&viewer).filter(|page| words.are_in(&format!("{} {}", page.title, page.says)));
     let people = members.into_iter().map(member);
-    let teams =
-        teams.into_iter().map(|(id, name)| Hit::new(Glyph::Users, &name, "Team", format!("/settings/teams/{id}")));
+    let teams = teams
+        .into_iter()
+        .map(|(id, name)| Hit::new(Glyph::Users, &name, t!(search.team), format!("/settings/teams/{id}")));
     let policies = policies
         .into_iter()
         .map(|(id, name)| Hit::new(Glyph::ShieldCheck, &name, "", format!("/approval-policies/{id}")));
@@ -54,21 +56,20 @@ pub fn Results(viewer: Viewer, text: String, found: Found) -> impl IntoView {
     };
     let actions = viewer.actions.custom().filter(has_words).take(MOST).map(action);
     let groups: Vec<(&str, Vec<Hit>)> = vec![
-        ("Requests", requests.into_iter().map(request).collect()),
-        ("Policies", policies.collect()),
-        ("Actions", actions.collect()),
-        ("People", people.chain(teams).collect()),
-        ("Resources", places.into_iter().map(|(place, name)| resource(place, &name, organization)).collect()),
-        (if words.is_empty() { "Go to" } else { "Pages" }, pages.map(page).collect()),
+        (t!(search.requests), requests.into_iter().map(request).collect()),
+        (t!(search.policies), policies.collect()),
+        (t!(search.actions), actions.collect()),
+        (t!(search.people), people.chain(teams).collect()),
+        (t!(search.resources), places.into_iter().map(|(place, name)| resource(place, &name, organization)).collect()),
+        (if words.is_empty() { t!(search.go_to) } else { t!(search.pages) }, pages.map(page).collect()),
     ];
     let count: usize = groups.iter().map(|(_, hits)| hits.len()).sum();
     let says = match count {
         _ if words.is_empty() => String::new(),
-        0 => "No results".to_owned(),
-        1 => "1 result".to_owned(),
-        many => format!("{many} results"),
+        0 => t!(search.no_results).to_owned(),
+        many => t!(search.results, count = many),
     };
-    let nothing = (count == 0).then(|| view! { <p class="p-2 text-muted">"No results. Try fewer or other words."</p> });
+    let nothing = (count == 0).then(|| view! { <p class="p-2 text-muted">{t!(search.empty)}</p> });
     let elsewhere = (!words.is_empty()).then(|| elsewhere(&text));
     let groups = groups.into_iter().chain(elsewhere).filter(|(_, hits)| !hits.is_empty()).map(|(title, hits)| {
         let hits: Vec<_> = hits.into_iter().map(line).collect();
@@ -87,10 +88,10 @@ fn elsewhere(text: &str) -> (&'static str, Vec<Hit>) {
     let decided = link("/approvals", &[("view", Some("decided")), ("q", Some(text))]);
     let manual = link("/docs/search", &[("q", Some(text))]);
     let hits = vec![
-        Hit::new(Glyph::History, "Search all decided requests", "", decided),
-        Hit::new(Glyph::CircleQuestionMark, "Search documentation", "", manual),
+        Hit::new(Glyph::History, t!(search.in_decided_requests), "", decided),
+        Hit::new(Glyph::CircleQuestionMark, t!(search.in_documentation), "", manual),
     ];
-    ("Search elsewhere", hits)
+    (t!(search.elsewhere), hits)
 }
 
 fn line(Hit { href, glyph, title, detail }: Hit) -> impl IntoView {
@@ -115,7 +116,8 @@ fn request(request: RequestView) -> Hit {
 
 fn action(custom: &CustomAction) -> Hit {
     let definition = &custom.definition;
-    let detail = definition.action.to_string() + if custom.archived { " · Archived" } else { "" };
+    let action = definition.action.to_string();
+    let detail = if custom.archived { t!(search.archived_action, action) } else { action };
     Hit::new(action_glyph(definition.action), &definition.name, detail, page_of(definition.action))
 }
 
@@ -132,7 +134,7 @@ fn resource(place: Place, name: &str, organization: OrganizationId) -> Hit {
 
 fn member(member: FoundMember) -> Hit {
     let FoundMember { id, name, email, active } = member;
-    let detail = if active { email } else { format!("{email} · Deactivated") };
+    let detail = if active { email } else { t!(search.deactivated_member, email) };
     Hit::new(Glyph::User, &name, detail, format!("/settings/members/{id}"))
 }
 

@@ -7,6 +7,7 @@ mod places;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::search::{Found, search};
+use words::view;
 
 use crate::components::shell::{FOUND, SEARCH_LABEL};
 use crate::kit::{Button, FilterForm, Glyph, PageHeader, SearchInput};
@@ -30,13 +31,13 @@ async fn load() -> Result<(Viewer, String, Found), Refused> {
 fn body((viewer, text, found): (Viewer, String, Found)) -> impl IntoView {
     let searched = text.clone();
     view! {
-        <Title text="Search" />
+        <Title text=t!(search.title) />
         <div class="page page-narrow">
-            <PageHeader title="Search" />
+            <PageHeader title=t!(search.title) />
             <FilterForm parts=FOUND>
-                <form method="get" action="/search" class="filters" role="search" aria-label="Everything" autocomplete="off">
+                <form method="get" action="/search" class="filters" role="search" aria-label=t!(search.form_label) autocomplete="off">
                     <SearchInput label=SEARCH_LABEL value=searched />
-                    <Button icon=Glyph::Search class="filters-send">"Search"</Button>
+                    <Button icon=Glyph::Search class="filters-send">{t!(search.title)}</Button>
                 </form>
             </FilterForm>
             <Results viewer text found />

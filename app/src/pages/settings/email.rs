@@ -3,6 +3,7 @@
 use governance::Permission;
 use leptos::prelude::*;
 use service::mail::{self, Overview};
+use words::view;
 
 use super::reader_with;
 use crate::components::settings::{FailedMails, MailStatus, Section, SettingsFrame};
@@ -33,8 +34,8 @@ fn body(viewer: Viewer, overview: Overview) -> impl IntoView {
             // Somebody who just sent a test wants to see what comes of it.
             let again = (overview.waiting > 0).then_some("5000");
             view! {
-                <ErrorSummary title="The test wasn't sent" errors={form::of::<TestMail>().problems(&[])} />
-                <ErrorSummary title="Nothing was resent" errors={form::of::<RetryMails>().problems(&[])} />
+                <ErrorSummary title=t!(email.test_failed) errors={form::of::<TestMail>().problems(&[])} />
+                <ErrorSummary title=t!(email.retry_failed) errors={form::of::<RetryMails>().problems(&[])} />
                 <div id="mail" class="stack" data-live="" data-live-again=again>
                     <MailStatus overview from />
                     <FailedMails failures moment />
@@ -54,11 +55,10 @@ fn Off() -> impl IntoView {
     view! {
         <EmptyState
             icon=Glyph::Mail
-            title="Email is off"
-            text="Members get in-app notifications only. To turn on email, the server's administrator sets up a mail \
-                  server."
+            title=t!(email.off_title)
+            text=t!(email.off_text)
         >
-            <LinkButton href="/docs/email">"Read how to set it up"</LinkButton>
+            <LinkButton href="/docs/email">{t!(email.off_link)}</LinkButton>
         </EmptyState>
     }
 }

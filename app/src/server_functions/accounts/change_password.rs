@@ -25,7 +25,7 @@ pub async fn change_password(
     change(&system()?, login().await?, &old, &new, keep.as_deref())
         .await
         .map_err(|error| named_as_here(error.into()))?;
-    form::done("/account", "Password changed. You're logged out on other devices.");
+    form::done("/account", t!(account.password_changed));
     Ok(())
 }
 

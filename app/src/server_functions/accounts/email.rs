@@ -41,7 +41,7 @@ pub async fn change_email(
 }
 
 fn sent_to(email: &str) -> String {
-    format!("We've sent a link to {email}. Open it within an hour.")
+    t!(account.link_sent, email)
 }
 
 /// The page has other fields for an address and a password.
@@ -61,6 +61,6 @@ fn named_as_here(mut refused: Refused) -> Refused {
 #[server(endpoint = "accounts/verify-email")]
 pub async fn verify_email(secret: String) -> Result<(), Refused> {
     let email = email::verify(&system()?, login().await?, &secret).await?;
-    form::done("/account", &format!("{email} is your verified email address."));
+    form::done("/account", &t!(login.verify_done, email));
     Ok(())
 }

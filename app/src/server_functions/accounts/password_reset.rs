@@ -14,7 +14,7 @@ use crate::{Refused, form};
 #[server(endpoint = "accounts/request-password-reset")]
 pub async fn request_password_reset(#[server(default)] email: String) -> Result<(), Refused> {
     recovery::request(&system()?, &email, address()?).await?;
-    let notice = format!("If {} has an account, we've sent it a link. The link works for an hour.", email.trim());
+    let notice = t!(login.forgot_sent, email = email.trim());
     form::done("/login", &notice);
     Ok(())
 }
@@ -28,6 +28,6 @@ pub async fn reset_password(secret: String, #[server(default)] password: String)
     recovery::reset(&system()?, &secret, &SecretString::from(password)).await?;
     // A session that just ended can't keep the notice.
     visit()?.sign_out().await?;
-    form::done("/login", "Password changed. Log in with your new password.");
+    form::done("/login", t!(login.reset_done));
     Ok(())
 }

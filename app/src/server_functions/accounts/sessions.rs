@@ -16,7 +16,7 @@ const PAGE: &str = "/account#sessions";
 #[server(endpoint = "accounts/end-session")]
 pub async fn end_session(session: String) -> Result<(), Refused> {
     sessions::end(&system()?, login().await?, &session).await?;
-    form::done(PAGE, "That browser is logged out.");
+    form::done(PAGE, t!(account.browser_logged_out));
     Ok(())
 }
 
@@ -27,7 +27,7 @@ pub async fn end_session(session: String) -> Result<(), Refused> {
 #[server(endpoint = "accounts/end-other-sessions")]
 pub async fn end_other_sessions() -> Result<(), Refused> {
     sessions::delete_of_login(&system()?, login().await?, session_id()?.as_deref()).await?;
-    form::done(PAGE, "You're logged out everywhere else.");
+    form::done(PAGE, t!(account.others_logged_out));
     Ok(())
 }
 
@@ -38,7 +38,7 @@ pub async fn end_other_sessions() -> Result<(), Refused> {
 #[server(endpoint = "accounts/mail-new-logins")]
 pub async fn mail_new_logins(wanted: bool) -> Result<(), Refused> {
     browsers::mail_new_logins(&system()?, login().await?, wanted).await?;
-    let notice = if wanted { "You get an email about new logins." } else { "You get no more emails about new logins." };
+    let notice = if wanted { t!(account.new_logins_turned_on) } else { t!(account.new_logins_turned_off) };
     form::done("/account#new-logins", notice);
     Ok(())
 }

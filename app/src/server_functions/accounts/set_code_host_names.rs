@@ -18,6 +18,6 @@ pub async fn set_code_host_names(
 ) -> Result<(), Refused> {
     let names = CodeHostNames { github: Some(github), gitlab: Some(gitlab) };
     code_hosts::set(&system()?, &caller().await?, &names).await?;
-    form::done("/account", "Your names at GitHub and GitLab were saved.");
+    form::done("/account", t!(account.names_saved));
     Ok(())
 }

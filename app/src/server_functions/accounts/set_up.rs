@@ -23,6 +23,6 @@ pub async fn set_up(
 ) -> Result<(), Refused> {
     let body = SetupBody { organization, name, email, password, timezone: Some(timezone) };
     sign_in(setup::complete(&system()?, &secret, body).await?).await?;
-    form::done("/", "Countersign is set up. You're the owner of this organization.");
+    form::done("/", t!(login.setup_done));
     Ok(())
 }

@@ -14,10 +14,10 @@ use crate::session::{login, system, visit};
 #[server(endpoint = "factors/add-app")]
 pub async fn add_app(#[server(default)] name: String, #[server(default)] code: String) -> Result<(), Refused> {
     let visit = visit()?;
-    let late = || Refused::new(409, "This took too long. Scan the new QR code.");
+    let late = || Refused::new(409, t!(second_factor.add_app_too_late));
     let secret = visit.new_app().await?.ok_or_else(late)?;
     let proof = visit.proof().await?;
     let app = factors::add_app(&system()?, login().await?, proof, &name, (&secret, &code)).await?;
     visit.forget_new_app().await?;
-    added(app, "Authenticator app added.").await
+    added(app, t!(second_factor.app_added)).await
 }

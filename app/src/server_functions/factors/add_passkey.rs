@@ -17,5 +17,5 @@ pub async fn add_passkey(#[server(default)] name: String, #[server(default)] pas
     let challenge = visit.take_challenge().await?;
     let proof = visit.proof().await?;
     let passkey = factors::add_passkey(&system()?, login().await?, proof, &name, (&challenge, &passkey)).await?;
-    added(passkey, "Passkey added.").await
+    added(passkey, t!(second_factor.passkey_added)).await
 }

@@ -16,6 +16,6 @@ use crate::{Refused, form};
 pub async fn remove_factor(id: Uuid) -> Result<(), Refused> {
     let proof = visit()?.proof().await?;
     factors::remove(&system()?, login().await?, proof, id).await?;
-    form::done(HERE, "Removed. It no longer works.");
+    form::done(HERE, t!(second_factor.removed));
     Ok(())
 }

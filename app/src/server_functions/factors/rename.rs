@@ -15,6 +15,6 @@ use crate::{Refused, form};
 #[server(endpoint = "factors/rename")]
 pub async fn rename_factor(id: Uuid, #[server(default)] name: String) -> Result<(), Refused> {
     factors::rename(&system()?, login().await?, id, &name).await?;
-    form::done(HERE, "Renamed.");
+    form::done(HERE, t!(second_factor.renamed));
     Ok(())
 }

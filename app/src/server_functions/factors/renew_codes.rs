@@ -14,6 +14,6 @@ use crate::{Refused, form};
 pub async fn renew_recovery_codes() -> Result<(), Refused> {
     let proof = visit()?.proof().await?;
     let codes = factors::renew_recovery_codes(&system()?, login().await?, proof).await?;
-    form::done_with_secret("/account/recovery-codes", "Your old recovery codes no longer work.", codes.join("\n"));
+    form::done_with_secret("/account/recovery-codes", t!(second_factor.renewed), codes.join("\n"));
     Ok(())
 }

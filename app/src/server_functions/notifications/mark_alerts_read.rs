@@ -18,7 +18,7 @@ pub async fn mark_alerts_read(
     #[server(default)] next: String,
 ) -> Result<(), Refused> {
     let body = AlertsReadBody { until: until.filter(|_| events.is_empty()), events };
-    let notice = if body.until.is_some() { "Alerts marked as read." } else { "" };
+    let notice = if body.until.is_some() { t!(notifications.alerts_marked_read) } else { "" };
     service::notifications::read_alerts(&system()?, &caller().await?, &body).await?;
     form::done(page::local(&next), notice);
     Ok(())

@@ -19,7 +19,7 @@ pub async fn mark_notifications_read(
     #[server(default)] next: String,
 ) -> Result<(), Refused> {
     let body = ReadBody { all: ids.is_empty(), ids, until };
-    let notice = if body.all { "Notifications marked as read." } else { "" };
+    let notice = if body.all { t!(notifications.marked_read) } else { "" };
     service::notifications::mark_read(&system()?, &caller().await?, &body).await?;
     form::done(page::local(&next), notice);
     Ok(())

@@ -36,9 +36,9 @@ pub async fn set_notification_preferences(
                 None
             }
             (Some(_), None) => {
-                return Err(Refused::invalid().field("quietTo", "Is required where “No email from” is set."));
+                return Err(Refused::invalid().field("quietTo", t!(notifications.quiet_to_missing)));
             }
-            (None, Some(_)) => return Err(Refused::invalid().field("quietFrom", "Is required where “Until” is set.")),
+            (None, Some(_)) => return Err(Refused::invalid().field("quietFrom", t!(notifications.quiet_from_missing))),
             (Some(from), Some(to)) => Some(QuietHoursBody { from, to, timezone: quiet_zone }),
         };
         NotificationPreferences { kinds, email, quiet_hours }
@@ -47,7 +47,7 @@ pub async fn set_notification_preferences(
         NotificationPreferences { kinds, ..kept }
     };
     service::notifications::set_preferences(&system, &caller, &wanted).await.map_err(named_as_in_the_form)?;
-    form::done("/account#notifications", "Notification settings saved.");
+    form::done("/account#notifications", t!(notifications.saved));
     Ok(())
 }
 
@@ -55,7 +55,7 @@ fn hour(field: &str, text: &str) -> Result<Option<u8>, Refused> {
     match text.trim() {
         "" => Ok(None),
         text => {
-            text.parse().map(Some).map_err(|_| Refused::invalid().field(field, "Must be a full hour from 0 to 23."))
+            text.parse().map(Some).map_err(|_| Refused::invalid().field(field, t!(notifications.quiet_hour_invalid)))
         }
     }
 }
@@ -73,7 +73,7 @@ fn named_as_in_the_form(error: service::Error) -> Refused {
     let refused = Refused::from(error);
     let names = [("quietHours.from", "quietFrom"), ("quietHours.to", "quietTo"), ("quietHours.timezone", "quietZone")];
     let renamed = |name: String| names.iter().find(|(of, _)| *of == name).map_or(name, |(_, to)| (*to).to_owned());
-    let labelled = |says: String| says.replace("quietHours.from", "“No email from”");
+    let labelled = |says: String| says.replace("quietHours.from", t!(notifications.quiet_from_quoted));
     let errors = refused.errors.into_iter().map(|(name, says)| (renamed(name), labelled(says))).collect();
     Refused { errors, ..refused }
 }

@@ -4,6 +4,7 @@ use governance::Place;
 use governance::execution::LIMIT_DEFAULT;
 use governance::wire::executors::{ExecutionRow, ExecutorChange, ExecutorView};
 use leptos::prelude::*;
+use words::view;
 
 use super::{ExecutionTable, ExecutorFields, LABELS};
 use crate::components::ShownOnce;
@@ -15,7 +16,7 @@ use crate::kit::{Button, Card, Checkbox, Disclosure, ErrorSummary, Form, Variant
 use crate::moment::Moment;
 use crate::server_functions::executors::{CreateExecutor, DeleteExecutor, RotateExecutorSecret, UpdateExecutor};
 
-const SAYS: &str = "Choose how approved requests run.";
+const SAYS: &str = t!(executors.description);
 
 /// Who carries out what is approved at a place.
 #[derive(Clone, Debug)]
@@ -48,16 +49,16 @@ fn ByCallers(place: Place) -> impl IntoView {
         Place::Organization | Place::Environment(_) => ("project", String::new()),
     };
     view! {
-        <Card title="Execution" description=SAYS id="execution">
+        <Card title=t!(executors.title) description=SAYS id="execution">
             <div class="grid gap-3">
-                <p>"Requesters run their own approved requests."</p>
-                <Disclosure summary="Run requests with a webhook" open=form.is_refused()>
+                <p>{t!(executors.none)}</p>
+                <Disclosure summary=t!(executors.add) open=form.is_refused()>
                     <Form action={form::action::<CreateExecutor>()}>
                         <ErrorSummary errors=form.problems(&LABELS) />
                         <input type="hidden" name=name value=id />
                         <Once />
                         <ExecutorFields form stored />
-                        <div class="actions"><Button variant=Variant::Primary>"Use this webhook"</Button></div>
+                        <div class="actions"><Button variant=Variant::Primary>{t!(executors.add_submit)}</Button></div>
                     </Form>
                 </Disclosure>
             </div>
@@ -75,23 +76,19 @@ fn ByWebhook(executor: ExecutorView, last: Vec<ExecutionRow>, moment: Moment) ->
         enabled: executor.enabled,
     };
     let checked = form.chosen("enabled", "true", executor.enabled);
-    let state = if executor.enabled {
-        "A webhook runs approved requests. Requesters can't run them themselves."
-    } else {
-        "Requesters run their own approved requests, because the webhook is off."
-    };
+    let state = if executor.enabled { t!(executors.active) } else { t!(executors.inactive) };
     let open = last.iter().any(|row| !row.execution.state.is_final());
     let again = look_again([open.then_some(moment.now)], moment.now);
     let list = (!last.is_empty()).then(|| {
         view! {
-            <Card title="Last executions" flush=true><ExecutionTable executions=last moment /></Card>
+            <Card title=t!(executors.executions) flush=true><ExecutionTable executions=last moment /></Card>
         }
     });
     view! {
         {form::secret().map(|secret| view! { <SecretShown secret /> })}
-        <ErrorSummary title="The secret wasn't rotated" errors={form::of::<RotateExecutorSecret>().problems(&[])} />
-        <ErrorSummary title="The executor wasn't removed" errors={form::of::<DeleteExecutor>().problems(&[])} />
-        <Card title="Execution" description=SAYS id="execution">
+        <ErrorSummary title=t!(executors.rotate_failed) errors={form::of::<RotateExecutorSecret>().problems(&[])} />
+        <ErrorSummary title=t!(executors.remove_failed) errors={form::of::<DeleteExecutor>().problems(&[])} />
+        <Card title=t!(executors.title) description=SAYS id="execution">
             <div class="grid gap-3">
                 <p>{state}</p>
                 <Form action={form::action::<UpdateExecutor>()}>
@@ -100,29 +97,28 @@ fn ByWebhook(executor: ExecutorView, last: Vec<ExecutionRow>, moment: Moment) ->
                     <ExecutorFields form stored />
                     <Checkbox
                         name="enabled"
-                        label="Enabled"
-                        hint="When off, requesters run their own requests. Requests it hasn't confirmed will be \
-                              marked as failed."
+                        label=t!(executors.enabled)
+                        hint=t!(executors.enabled_hint)
                         checked
                     />
-                    <div class="actions"><Button variant=Variant::Primary>"Save executor"</Button></div>
+                    <div class="actions"><Button variant=Variant::Primary>{t!(executors.save)}</Button></div>
                 </Form>
             </div>
         </Card>
         <div id="executions" data-live="" data-live-again=again>{list}</div>
         <RotateCard
             id=executor.id.to_string()
-            name="the executor"
-            title="Executor's secret"
+            name=t!(executors.rotate_name)
+            title=t!(executors.secret)
             action={form::action::<RotateExecutorSecret>()}
             previous_until=executor.previous_secret_until
             moment
         />
         <Destructive
             id="remove-executor"
-            title="Remove executor"
-            text="Requesters will run their own requests again. Requests it hasn't confirmed will be marked as failed."
-            question="Remove the executor?"
+            title=t!(executors.remove)
+            text=t!(executors.remove_text)
+            question=t!(executors.remove_question)
             action={form::action::<DeleteExecutor>()}
             target=executor.id.to_string()
         />
@@ -133,11 +129,10 @@ fn ByWebhook(executor: ExecutorView, last: Vec<ExecutionRow>, moment: Moment) ->
 fn SecretShown(secret: String) -> impl IntoView {
     view! {
         <ShownOnce
-            title="The executor's secret"
-            text="Save this secret in the receiver, which uses it to verify requests. You won't see it again. If you \
-                  lose it, rotate it."
+            title=t!(executors.secret_once_title)
+            text=t!(executors.secret_once_text)
             secret
-            copy="Copy secret"
+            copy=t!(executors.copy_secret)
         />
     }
 }

@@ -3,6 +3,7 @@
 use governance::execution::ExecutionState;
 use governance::wire::executors::{ExecutionRow, ExecutionView};
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::plain_text::one_line;
 use crate::components::settings::webhooks::result;
@@ -18,13 +19,13 @@ pub fn ExecutionBadge(
     attempts: u32,
 ) -> impl IntoView {
     let (tone, icon, says) = match state {
-        ExecutionState::Waiting => (Tone::Info, Glyph::Clock, "Waiting"),
-        ExecutionState::Sent => (Tone::Info, Glyph::Send, "Sending"),
-        ExecutionState::Acknowledged => (Tone::Info, Glyph::Check, "Acknowledged"),
-        ExecutionState::Running => (Tone::Info, Glyph::Play, "Running"),
-        ExecutionState::Succeeded => (Tone::Ok, Glyph::CircleCheck, "Succeeded"),
-        ExecutionState::Failed if attempts == 0 => (Tone::Warn, Glyph::TriangleAlert, "Not sent"),
-        ExecutionState::Failed => (Tone::Danger, Glyph::CircleX, "Failed"),
+        ExecutionState::Waiting => (Tone::Info, Glyph::Clock, t!(executors.waiting)),
+        ExecutionState::Sent => (Tone::Info, Glyph::Send, t!(executors.sending)),
+        ExecutionState::Acknowledged => (Tone::Info, Glyph::Check, t!(executors.acknowledged)),
+        ExecutionState::Running => (Tone::Info, Glyph::Play, t!(executors.running)),
+        ExecutionState::Succeeded => (Tone::Ok, Glyph::CircleCheck, t!(executors.succeeded)),
+        ExecutionState::Failed if attempts == 0 => (Tone::Warn, Glyph::TriangleAlert, t!(executors.not_sent)),
+        ExecutionState::Failed => (Tone::Danger, Glyph::CircleX, t!(executors.failed)),
     };
     view! { <Badge tone icon plain=true>{says}</Badge> }
 }
@@ -43,19 +44,21 @@ pub fn last_answer(execution: &ExecutionView) -> Option<String> {
 fn came_of(execution: &ExecutionView) -> String {
     let reported = Some(one_line(&execution.detail)).filter(|detail| !detail.is_empty());
     match (&execution.given_up, reported) {
-        (Some(why), Some(reported)) => format!("{} Last report: {reported}", sentence(why)),
+        (Some(why), Some(reported)) => t!(executors.given_up_with_report, reason = sentence(why), report = reported),
         (Some(why), None) => sentence(why),
         (None, Some(reported)) => reported,
-        (None, None) => last_answer(execution).unwrap_or_else(|| "Nothing sent yet.".to_owned()),
+        (None, None) => last_answer(execution).unwrap_or_else(|| t!(executors.nothing_sent).to_owned()),
     }
 }
 
 /// The last executions of an executor, the newest first.
 #[component]
 pub fn ExecutionTable(executions: Vec<ExecutionRow>, moment: Moment) -> impl IntoView {
-    let columns = ["Request", "State", "Result", "Approved"].map(Column::text).to_vec();
+    let columns = [t!(executors.request), t!(executors.state), t!(executors.result), t!(executors.approved)]
+        .map(Column::text)
+        .to_vec();
     let rows: Vec<_> = executions.into_iter().map(|row| view! { <Line row moment /> }).collect();
-    view! { <Table caption="Last executions" columns>{rows}</Table> }
+    view! { <Table caption=t!(executors.executions) columns>{rows}</Table> }
 }
 
 #[component]
@@ -69,9 +72,9 @@ fn Line(row: ExecutionRow, moment: Moment) -> impl IntoView {
             <Cell>
                 <div class="lg:min-w-48"><a class="cell-title" href=href>{title}</a></div>
             </Cell>
-            <Cell label="State"><ExecutionBadge state attempts /></Cell>
-            <Cell label="Result"><span class="break-words text-muted">{came_of}</span></Cell>
-            <Cell label="Approved"><span class="whitespace-nowrap">{moment.distance(row.created_at)}</span></Cell>
+            <Cell label=t!(executors.state)><ExecutionBadge state attempts /></Cell>
+            <Cell label=t!(executors.result)><span class="break-words text-muted">{came_of}</span></Cell>
+            <Cell label=t!(executors.approved)><span class="whitespace-nowrap">{moment.distance(row.created_at)}</span></Cell>
         </Row>
     }
 }

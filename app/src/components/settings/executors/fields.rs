@@ -4,6 +4,7 @@ use governance::action::Definition;
 use governance::wire::executors::ExecutorChange;
 use governance::{Category, Executor};
 use leptos::prelude::*;
+use words::view;
 
 use crate::actions;
 use crate::form::Typed;
@@ -32,8 +33,8 @@ pub fn ExecutorFields(
         <FormRow>
             <Field
                 name="url"
-                label="URL"
-                hint="Gets the approved requests. Must start with https://. Private networks need the server's permission."
+                label=t!(executors.url)
+                hint=t!(executors.url_hint)
                 required=true
                 error=form.error("url")
             >
@@ -41,19 +42,19 @@ pub fn ExecutorFields(
             </Field>
             <Field
                 name="timeLimitMinutes"
-                label="Time limit (minutes)"
-                hint="How long the webhook has to report a result. After that, the request fails."
+                label=t!(executors.time_limit)
+                hint=t!(executors.time_limit_hint)
                 required=true
                 error=form.error("timeLimitMinutes")
             >
                 <NumberInput value=limit />
             </Field>
         </FormRow>
-        <ChoiceSearch label="Search actions" count=choices.len()>
+        <ChoiceSearch label=t!(executors.search_actions) count=choices.len()>
             <CheckboxGroup
                 name="actions[]"
-                legend="Actions"
-                hint="Leave empty to run all actions."
+                legend=t!(executors.actions)
+                hint=t!(executors.actions_hint)
                 layout=ChoiceLayout::Columns
                 choices
                 selected=form.values("actions", &stored.actions)

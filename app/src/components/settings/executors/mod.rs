@@ -9,4 +9,8 @@ pub use executions::{ExecutionBadge, ExecutionTable, last_answer};
 pub use fields::ExecutorFields;
 
 /// The form's fields, as the reader knows them.
-const LABELS: [(&str, &str); 3] = [("url", "URL"), ("actions", "Actions"), ("timeLimitMinutes", "Time limit")];
+const LABELS: [(&str, &str); 3] = [
+    ("url", t!(executors.url)),
+    ("actions", t!(executors.actions)),
+    ("timeLimitMinutes", t!(executors.time_limit_in_errors)),
+];

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use messages::webhooks::{AttemptView, DeliveryState, DeliveryView};
+use words::view;
 
 use super::result;
 use crate::kit::{Card, CodeBlock, EmptyState, Glyph, Timeline, TimelineItem, Tone};
@@ -15,21 +16,21 @@ pub fn AttemptList(delivery: DeliveryView, attempts: Vec<AttemptView>, moment: M
     let going = delivery.state == DeliveryState::Waiting && delivery.attempts > tried;
     if attempts.is_empty() && !going {
         let text = match delivery.state {
-            DeliveryState::Cancelled => "The webhook was turned off before this was sent.",
-            _ => "Usually sent within a second.",
+            DeliveryState::Cancelled => t!(webhooks.cancelled_text),
+            _ => t!(webhooks.not_tried_text),
         };
         return view! {
-            <Card title="Attempts" flush=true><EmptyState icon=Glyph::Send title="Not tried yet" text /></Card>
+            <Card title=t!(webhooks.attempts) flush=true><EmptyState icon=Glyph::Send title=t!(webhooks.not_tried) text /></Card>
         }
         .into_any();
     }
     let going = going.then(|| {
-        let sentence = view! { "Sending. Countersign tries again if there's no answer." }.into_any();
+        let sentence = view! { {t!(webhooks.sending)} }.into_any();
         view! { <TimelineItem icon=Glyph::Clock tone=Tone::Info sentence /> }
     });
     let items: Vec<_> = attempts.into_iter().rev().map(|attempt| view! { <Attempt attempt moment /> }).collect();
     view! {
-        <Card title="Attempts">
+        <Card title=t!(webhooks.attempts)>
             <Timeline>
                 {going}
                 {items}
@@ -52,8 +53,8 @@ fn Attempt(attempt: AttemptView, moment: Moment) -> impl IntoView {
     }
     .into_any();
     let response = match (attempt.response.trim().is_empty(), attempt.status) {
-        (false, _) => view! { <CodeBlock label="Response" wrap=true text=attempt.response /> }.into_any(),
-        (true, Some(_)) => view! { <p class="text-sm text-muted">"Empty response."</p> }.into_any(),
+        (false, _) => view! { <CodeBlock label=t!(webhooks.response) wrap=true text=attempt.response /> }.into_any(),
+        (true, Some(_)) => view! { <p class="text-sm text-muted">{t!(webhooks.empty_response)}</p> }.into_any(),
         (true, None) => ().into_any(),
     };
     view! {
@@ -66,8 +67,8 @@ fn Attempt(attempt: AttemptView, moment: Moment) -> impl IntoView {
 /// How long it took.
 fn took(milliseconds: u32) -> String {
     match milliseconds {
-        short @ ..1000 => format!("{short} ms"),
-        long => format!("{}.{} s", long / 1000, long % 1000 / 100),
+        short @ ..1000 => t!(webhooks.took_milliseconds, milliseconds = short),
+        long => t!(webhooks.took_seconds, seconds = long / 1000, tenths = long % 1000 / 100),
     }
 }
 

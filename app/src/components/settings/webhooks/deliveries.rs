@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use messages::webhooks::{DeliveryState, DeliveryView};
+use words::view;
 
 use super::{DeliveryBadge, event_title, result};
 use crate::kit::{Cell, Column, Row, Table};
@@ -10,24 +11,26 @@ use crate::moment::Moment;
 /// What was sent, or is to be: the newest first, as it was read.
 #[component]
 pub fn DeliveryTable(deliveries: Vec<DeliveryView>, moment: Moment) -> impl IntoView {
-    let mut columns = ["Event", "State", "Last result"].map(Column::text).to_vec();
-    columns.extend([Column::number("Attempts"), Column::text("Created")]);
+    let mut columns = [t!(webhooks.event), t!(webhooks.state), t!(webhooks.last_result)].map(Column::text).to_vec();
+    columns.extend([Column::number(t!(webhooks.attempts)), Column::text(t!(webhooks.created))]);
     let rows: Vec<_> = deliveries.into_iter().map(|delivery| view! { <DeliveryRow delivery moment /> }).collect();
-    view! { <Table caption="Deliveries" columns>{rows}</Table> }
+    view! { <Table caption=t!(webhooks.deliveries) columns>{rows}</Table> }
 }
 
 #[component]
 fn DeliveryRow(delivery: DeliveryView, moment: Moment) -> impl IntoView {
     let href = format!("/settings/webhooks/{}/deliveries/{}", delivery.webhook.id, delivery.id);
-    let subject = delivery.event.as_ref().map_or("No events", |event| event.subject.as_str()).to_owned();
+    let subject = delivery.event.as_ref().map_or(t!(webhooks.no_events), |event| event.subject.as_str()).to_owned();
     let last = match &delivery.last {
         Some(last) => view! { <span class="text-muted">{result(last.status, last.error.as_deref())}</span> }.into_any(),
-        None => view! { <span class="text-muted">"Not tried yet"</span> }.into_any(),
+        None => view! { <span class="text-muted">{t!(webhooks.not_tried)}</span> }.into_any(),
     };
     let failed = delivery.last.as_ref().is_some_and(|last| last.error.is_some());
     let waits = delivery.state == DeliveryState::Waiting;
     let next = delivery.next_attempt_at.filter(|at| waits && (delivery.attempts > 0 || *at > moment.now));
-    let next = next.map(|at| view! { <p class="text-sm text-muted">"Next attempt " {moment.distance(at)}</p> });
+    let next = next.map(
+        |at| view! { <p class="text-sm text-muted">{rich!(webhooks.next_attempt_at, when = moment.distance(at))}</p> },
+    );
     let title = event_title(&delivery);
     let DeliveryView { state, attempts, created_at, .. } = delivery;
     view! {
@@ -36,13 +39,13 @@ fn DeliveryRow(delivery: DeliveryView, moment: Moment) -> impl IntoView {
                 <a class="cell-title" href=href>{title}</a>
                 <p class="text-sm text-muted">{subject}</p>
             </Cell>
-            <Cell label="State">
+            <Cell label=t!(webhooks.state)>
                 <DeliveryBadge state failed />
                 {next}
             </Cell>
-            <Cell label="Last result">{last}</Cell>
-            <Cell label="Attempts" number=true>{attempts}</Cell>
-            <Cell label="Created">{moment.distance(created_at)}</Cell>
+            <Cell label=t!(webhooks.last_result)>{last}</Cell>
+            <Cell label=t!(webhooks.attempts) number=true>{attempts}</Cell>
+            <Cell label=t!(webhooks.created)>{moment.distance(created_at)}</Cell>
         </Row>
     }
 }

@@ -3,21 +3,15 @@
 use leptos::prelude::*;
 use messages::outgoing::{CdEventsVersion, Chat, Format, nouns};
 use messages::webhooks::WebhookBody;
+use words::view;
 
 use super::words::{kinds_of, noun_title};
 use crate::form::Typed;
 use crate::kit::{Branch, Checkbox, CheckboxTree, Choice, Field, FormRow, Select, TextInput};
 
 /// What is said of an address, and an example of one.
-const ADDRESS: (&str, &str) = (
-    "Must start with https://. Private networks need the server's permission.",
-    "https://hooks.example.com/countersign",
-);
-const SLACK_ADDRESS: (&str, &str) = (
-    "The URL of an incoming webhook in Slack, Mattermost or Rocket.Chat. Anyone who has it can post, so you won't see \
-     it again in full.",
-    "https://hooks.slack.com/services/…",
-);
+const ADDRESS: (&str, &str) = (t!(webhooks.url_hint), "https://hooks.example.com/countersign");
+const SLACK_ADDRESS: (&str, &str) = (t!(webhooks.url_hint_slack), "https://hooks.slack.com/services/…");
 
 /// Name, address, events, and whether anything is sent.
 #[component]
@@ -29,13 +23,13 @@ pub fn WebhookFields(
     #[prop(optional_no_strip)]
     keeps: Option<String>,
 ) -> impl IntoView {
-    let everything = Choice::new("*", "All events").hint("Includes event types added later.");
+    let everything = Choice::new("*", t!(webhooks.all_events)).hint(t!(webhooks.all_events_hint));
     let branches = nouns().into_iter().map(branch).collect();
     let (name, url) = (form.value("name", &stored.name), form.value("url", &stored.url));
     let slack = stored.format == Some(Format::Slack);
     let (hint, placeholder) = if slack { SLACK_ADDRESS } else { ADDRESS };
     let hint = match &keeps {
-        Some(kept) => format!("Leave empty to keep {kept}. The rest is hidden because it's a secret."),
+        Some(kept) => t!(webhooks.url_hint_kept, url = kept),
         None => hint.to_owned(),
     };
     view! {
@@ -43,8 +37,8 @@ pub fn WebhookFields(
         <FormRow>
             <Field
                 name="name"
-                label="Name"
-                hint=if slack { "The channel, such as #releases. Shown in the audit log." } else { "The tool that receives events. Shown in the audit log." }
+                label=t!(webhooks.name)
+                hint=if slack { t!(webhooks.name_hint_slack) } else { t!(webhooks.name_hint) }
                 required=true
                 error=form.error("name")
             >
@@ -52,7 +46,7 @@ pub fn WebhookFields(
             </Field>
             <Field
                 name="url"
-                label="URL"
+                label=t!(webhooks.url)
                 hint
                 required=keeps.is_none()
                 error=form.error("url")
@@ -62,11 +56,11 @@ pub fn WebhookFields(
         </FormRow>
         <CheckboxTree
             name="events[]"
-            legend="Events"
+            legend=t!(webhooks.events)
             everything
             branches
             selected=form.values("events", &stored.events)
-            unfold="Choose events"
+            unfold=t!(webhooks.choose_events)
             required=true
             error=form.error("events")
         />
@@ -74,8 +68,8 @@ pub fn WebhookFields(
         {stored.chat.map(|chat| view! { <ChatField form chat /> })}
         <Checkbox
             name="enabled"
-            label="Enabled"
-            hint="Events aren't sent while the webhook is off, or later."
+            label=t!(webhooks.enabled)
+            hint=t!(webhooks.enabled_hint)
             checked=form.chosen("enabled", "true", stored.enabled)
         />
     }
@@ -86,8 +80,8 @@ pub fn WebhookFields(
 fn CdEventsField(form: Typed, version: CdEventsVersion) -> impl IntoView {
     let choices = CdEventsVersion::ALL.map(|version| {
         let says = match version {
-            CdEventsVersion::V06 => "0.6 draft",
-            CdEventsVersion::V04 => "0.4.1 with Countersign's own approval events",
+            CdEventsVersion::V06 => t!(webhooks.cdevents_draft),
+            CdEventsVersion::V04 => t!(webhooks.cdevents_with_own_events),
         };
         Choice::new(version.key(), says)
     });
@@ -95,8 +89,8 @@ fn CdEventsField(form: Typed, version: CdEventsVersion) -> impl IntoView {
     view! {
         <Field
             name="cdevents"
-            label="CDEvents version"
-            hint="The format of approval events. Change it only when your receiver is ready."
+            label=t!(webhooks.cdevents)
+            hint=t!(webhooks.cdevents_hint)
             error=form.error("cdevents")
         >
             <Select choices=choices.to_vec() selected />
@@ -109,15 +103,15 @@ fn CdEventsField(form: Typed, version: CdEventsVersion) -> impl IntoView {
 fn ChatField(form: Typed, chat: Chat) -> impl IntoView {
     let choices = Chat::ALL.map(|chat| {
         let says = match chat {
-            Chat::Auto => "Detect from the URL",
-            Chat::Slack => "Slack or Mattermost",
+            Chat::Auto => t!(webhooks.chat_detect),
+            Chat::Slack => t!(webhooks.chat_slack),
             Chat::RocketChat => "Rocket.Chat",
         };
         Choice::new(chat.key(), says)
     });
     let selected = form.value("chat", chat.key());
     view! {
-        <Field name="chat" label="Chat program" error=form.error("chat")>
+        <Field name="chat" label=t!(webhooks.chat) error=form.error("chat")>
             <Select choices=choices.to_vec() selected />
         </Field>
     }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use messages::outgoing::{Format, slack};
+use words::view;
 
 use crate::kit::{LinkButton, Size};
 
@@ -23,29 +24,29 @@ impl EventPreset {
     pub const ALL: [Self; 5] = [
         Self {
             key: "slack",
-            name: "Slack channel",
-            says: "Messages about requests, decisions and break-glass. Works with Mattermost and Rocket.Chat too.",
+            name: t!(webhooks.example_slack),
+            says: t!(webhooks.example_slack_text),
             format: Format::Slack,
             events: &slack::DEFAULT_EVENTS,
         },
         Self {
             key: "decided",
-            name: "Decisions",
-            says: "For pipelines: approved, rejected, cancelled, expired.",
+            name: t!(webhooks.example_decisions),
+            says: t!(webhooks.example_decisions_text),
             format: Format::Standard,
             events: &["request.approved", "request.rejected", "request.cancelled", "request.expired"],
         },
         Self {
             key: "requests",
-            name: "All about requests",
-            says: "For tickets that follow a request from start to finish.",
+            name: t!(webhooks.example_requests),
+            says: t!(webhooks.example_requests_text),
             format: Format::Standard,
             events: &["request.*"],
         },
         Self {
             key: "security",
-            name: "Break-glass and access",
-            says: "For on-call and security teams: skipped approvals and changes of access.",
+            name: t!(webhooks.example_security),
+            says: t!(webhooks.example_security_text),
             format: Format::Standard,
             events: &[
                 "break_glass.*",
@@ -60,8 +61,8 @@ impl EventPreset {
         },
         Self {
             key: "everything",
-            name: "Everything",
-            says: "For a copy of the audit log elsewhere.",
+            name: t!(webhooks.example_everything),
+            says: t!(webhooks.example_everything_text),
             format: Format::Standard,
             events: &["*"],
         },
@@ -83,11 +84,12 @@ pub fn EventPresets(
         .into_iter()
         .map(|preset| {
             let way = if chosen == Some(preset) {
-                view! { <span class="text-sm text-muted">"In use"</span> }.into_any()
+                view! { <span class="text-sm text-muted">{t!(webhooks.example_in_use)}</span> }.into_any()
             } else {
                 let href = format!("/settings/webhooks/new?preset={}", preset.key);
-                let name = format!("Use example: {}", preset.name);
-                view! { <LinkButton href size=Size::Small attr:aria-label=name>"Use example"</LinkButton> }.into_any()
+                let name = t!(webhooks.use_example_label, name = preset.name);
+                view! { <LinkButton href size=Size::Small attr:aria-label=name>{t!(webhooks.use_example)}</LinkButton> }
+                    .into_any()
             };
             view! {
                 <li class="card grid content-between gap-3 p-4">

@@ -3,6 +3,7 @@
 use governance::difference::laid_out;
 use leptos::prelude::*;
 use messages::webhooks::DeliveryDetail;
+use words::view;
 
 use crate::kit::{Card, Code, CodeBlock, Fact, Facts};
 
@@ -16,21 +17,19 @@ pub fn RequestCard(
 ) -> impl IntoView {
     let id = detail.delivery.id.to_string();
     let body = if detail.body.is_empty() {
-        view! { <p class="text-muted">"The body is created at the first attempt. It stays the same for all \
-        attempts."</p> }
-        .into_any()
+        view! { <p class="text-muted">{t!(webhooks.no_body_yet)}</p> }.into_any()
     } else {
         let text = laid_out(&detail.body, false).unwrap_or(detail.body);
-        view! { <CodeBlock label="Body of the request" wrap=true text /> }.into_any()
+        view! { <CodeBlock label=t!(webhooks.body) wrap=true text /> }.into_any()
     };
     let (description, headers) = if slack {
-        ("The body that is sent. Not signed, because the URL is the secret.", None)
+        (t!(webhooks.request_description_slack), None)
     } else {
-        let description = "The request that is sent. The body is formatted here, but sent and signed without spaces.";
+        let description = t!(webhooks.request_description);
         (description, Some(view! { <SignedHeaders id /> }))
     };
     view! {
-        <Card title="Request" description>
+        <Card title=t!(webhooks.request) description>
             <div class="grid gap-4">
                 {headers}
                 {body}
@@ -47,11 +46,9 @@ fn SignedHeaders(
 ) -> impl IntoView {
     view! {
         <Facts>
-            <Fact term="webhook-id"><Code>{id}</Code>" The same in every attempt, so receivers can skip \
-                duplicates."</Fact>
-            <Fact term="webhook-timestamp">"Time of the attempt, in seconds since 1970."</Fact>
-            <Fact term="webhook-signature">"HMAC-SHA256 of id, time and body. Two signatures while two secrets are \
-                valid."</Fact>
+            <Fact term="webhook-id">{rich!(webhooks.id_header, id = <Code>{id}</Code>)}</Fact>
+            <Fact term="webhook-timestamp">{t!(webhooks.timestamp_header)}</Fact>
+            <Fact term="webhook-signature">{t!(webhooks.signature_header)}</Fact>
             <Fact term="content-type"><Code>"application/cloudevents+json; charset=utf-8"</Code></Fact>
         </Facts>
     }

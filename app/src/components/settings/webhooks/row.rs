@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use messages::outgoing::Format;
 use messages::webhooks::WebhookView;
+use words::view;
 
 use super::{DeliveryBadge, WebhookBadge, events_in_words, host_of};
 use crate::kit::{Cell, Row};
@@ -23,13 +24,13 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
             }
             .into_any()
         }
-        None => view! { <span class="text-muted">"None yet"</span> }.into_any(),
+        None => view! { <span class="text-muted">{t!(webhooks.no_delivery)}</span> }.into_any(),
     };
     let because = webhook.disabled_because.as_deref().map(sentence);
     let because = because.map(|says| view! { <p class="text-sm text-muted">{says}</p> });
     let backlog = backlog(&webhook).map(|says| view! { <p class="text-sm text-muted">{says}</p> });
-    let slack = if webhook.format == Format::Slack { "Slack, at " } else { "" };
-    let host = format!("{slack}{}", host_of(&webhook.url));
+    let host = host_of(&webhook.url);
+    let host = if webhook.format == Format::Slack { t!(webhooks.slack_host, host) } else { host };
     let (name, events) = (webhook.name.clone(), events_in_words(&webhook.events));
     view! {
         <Row>
@@ -37,21 +38,21 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
                 <a class="cell-title" href=href>{name}</a>
                 <p class="text-sm break-words text-muted">{host}</p>
             </Cell>
-            <Cell label="Events"><span class="text-muted">{events}</span></Cell>
-            <Cell label="State">
+            <Cell label=t!(webhooks.events)><span class="text-muted">{events}</span></Cell>
+            <Cell label=t!(webhooks.state)>
                 <WebhookBadge webhook />
                 {because}
                 {backlog}
             </Cell>
-            <Cell label="Last delivery">{last}</Cell>
+            <Cell label=t!(webhooks.last_delivery)>{last}</Cell>
         </Row>
     }
 }
 
 /// What is not delivered, if anything.
 fn backlog(webhook: &WebhookView) -> Option<String> {
-    let waiting = (webhook.waiting > 0).then(|| format!("{} waiting", webhook.waiting));
-    let dead = (webhook.dead > 0).then(|| format!("{} given up", webhook.dead));
+    let waiting = (webhook.waiting > 0).then(|| t!(webhooks.waiting_count, count = webhook.waiting));
+    let dead = (webhook.dead > 0).then(|| t!(webhooks.given_up_count, count = webhook.dead));
     let says: Vec<_> = [waiting, dead].into_iter().flatten().collect();
     (!says.is_empty()).then(|| says.join(", "))
 }

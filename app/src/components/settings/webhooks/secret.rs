@@ -3,6 +3,7 @@
 use governance::Timestamp;
 use leptos::prelude::*;
 use messages::webhooks::WebhookView;
+use words::view;
 
 use crate::components::ShownOnce;
 use crate::components::settings::KeepPrevious;
@@ -27,15 +28,14 @@ const event = webhook.verify(rawBody, request.headers);"#;
 pub fn SecretShown(secret: String) -> impl IntoView {
     view! {
         <ShownOnce
-            title="The webhook's secret"
-            text="Save this secret in the receiver, which uses it to verify events. You won't see it again. If you \
-                  lose it, rotate it."
+            title=t!(webhooks.secret_once_title)
+            text=t!(webhooks.secret_once_text)
             secret
-            copy="Copy secret"
+            copy=t!(webhooks.copy_secret)
         >
             <div class="grid gap-2">
-                <p class="field-label">"Verify events"</p>
-                <CodeBlock label="Example of verifying a delivery" text=EXAMPLE />
+                <p class="field-label">{t!(webhooks.verify)}</p>
+                <CodeBlock label=t!(webhooks.verify_example) text=EXAMPLE />
             </div>
         </ShownOnce>
     }
@@ -48,7 +48,7 @@ pub fn SecretCard(webhook: WebhookView, moment: Moment) -> impl IntoView {
         <RotateCard
             id=webhook.id.to_string()
             name=webhook.name
-            title="Secret"
+            title=t!(webhooks.secret)
             action={form::action::<RotateWebhookSecret>()}
             previous_until=webhook.previous_secret_until
             moment
@@ -73,34 +73,34 @@ pub fn RotateCard(
     let previous = previous_until.map(|until| {
         view! {
             <Notice icon=Glyph::KeyRound>
-                <p>"Deliveries are signed with the new and the previous secret. The previous one expires " {moment.distance(until)} "."</p>
+                <p>{rich!(webhooks.previous_secret, when = moment.distance(until))}</p>
             </Notice>
         }
     });
     let again = previous_until.is_some();
     view! {
-        <Card title description="The receiver uses it to verify signatures.">
+        <Card title description=t!(webhooks.secret_description)>
             <div class="grid gap-3">
                 {previous}
                 <div class="flex flex-wrap items-center justify-between gap-3">
                     <p class="flex-1 basis-64 text-muted">
-                        "Rotate it regularly, or if someone else could know it. Both secrets can work for a while."
+                        {t!(webhooks.secret_advice)}
                     </p>
-                    <Button opens=ROTATE icon=Glyph::RefreshCw>"Rotate secret…"</Button>
+                    <Button opens=ROTATE icon=Glyph::RefreshCw>{t!(webhooks.rotate_button)}</Button>
                 </div>
             </div>
         </Card>
-        <Dialog id=ROTATE title=format!("Rotate the secret of {name}?")>
+        <Dialog id=ROTATE title=t!(webhooks.rotate_title, name)>
             <p class="text-muted">
-                "You'll see the new secret once. Update the receiver while the current one is still valid."
-                {again.then_some(" The one before it stops working now.")}
+                {t!(webhooks.rotate_text)}
+                {again.then_some(t!(webhooks.rotate_again))}
             </p>
             <Form action>
                 <input type="hidden" name="id" value=id />
-                <KeepPrevious label="The current secret stays valid for" />
+                <KeepPrevious label=t!(webhooks.keep_previous) />
                 <div class="dialog-footer">
-                    <Button closes=ROTATE variant=Variant::Ghost>"Cancel"</Button>
-                    <Button variant=Variant::Primary>"Rotate secret"</Button>
+                    <Button closes=ROTATE variant=Variant::Ghost>{t!(webhooks.cancel)}</Button>
+                    <Button variant=Variant::Primary>{t!(webhooks.rotate_submit)}</Button>
                 </div>
             </Form>
         </Dialog>

@@ -13,10 +13,10 @@ const SOON: chrono::TimeDelta = chrono::TimeDelta::seconds(70);
 /// A state of deliveries in a word.
 pub fn delivery_state(state: DeliveryState) -> &'static str {
     match state {
-        DeliveryState::Waiting => "Waiting",
-        DeliveryState::Delivered => "Delivered",
-        DeliveryState::Dead => "Given up",
-        DeliveryState::Cancelled => "Cancelled",
+        DeliveryState::Waiting => t!(webhooks.waiting),
+        DeliveryState::Delivered => t!(webhooks.delivered),
+        DeliveryState::Dead => t!(webhooks.given_up),
+        DeliveryState::Cancelled => t!(webhooks.cancelled),
     }
 }
 
@@ -38,7 +38,7 @@ pub fn DeliveryBadge(
         DeliveryState::Cancelled => (Tone::Neutral, Glyph::Ban),
     };
     let retrying = failed && state == DeliveryState::Waiting;
-    let says = if retrying { "Retrying" } else { delivery_state(state) };
+    let says = if retrying { t!(webhooks.retrying) } else { delivery_state(state) };
     view! { <Badge tone icon large plain=!large>{says}</Badge> }
 }
 
@@ -51,9 +51,9 @@ pub fn WebhookBadge(
     large: bool,
 ) -> impl IntoView {
     let (tone, icon, says) = match (webhook.enabled, webhook.disabled_because.is_some()) {
-        (true, _) => (Tone::Ok, Glyph::CircleCheck, "Enabled"),
-        (false, true) => (Tone::Danger, Glyph::CircleX, "Disabled"),
-        (false, false) => (Tone::Neutral, Glyph::Ban, "Disabled"),
+        (true, _) => (Tone::Ok, Glyph::CircleCheck, t!(webhooks.enabled)),
+        (false, true) => (Tone::Danger, Glyph::CircleX, t!(webhooks.disabled)),
+        (false, false) => (Tone::Neutral, Glyph::Ban, t!(webhooks.disabled)),
     };
     view! { <Badge tone icon large plain=!large>{says}</Badge> }
 }
@@ -62,8 +62,8 @@ pub fn WebhookBadge(
 pub fn result(status: Option<u16>, error: Option<&str>) -> String {
     match (error, status) {
         (Some(error), _) => sentence(error),
-        (None, Some(status)) => format!("The receiver answered {status}."),
-        (None, None) => "Delivered.".to_owned(),
+        (None, Some(status)) => t!(webhooks.result_status, status),
+        (None, None) => t!(webhooks.result_delivered).to_owned(),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use messages::webhooks::WebhookView;
+use words::view;
 
 use super::{DeliveryBadge, events_in_words, result};
 use crate::form;
@@ -15,8 +16,8 @@ use crate::status::sentence;
 pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
     let disabled = webhook.disabled_because.as_deref().map(sentence).map(|because| {
         view! {
-            <Notice tone=Tone::Danger title="Countersign disabled this webhook">
-                <p>{because} " Waiting deliveries were cancelled. Turn it back on when the receiver is working."</p>
+            <Notice tone=Tone::Danger title=t!(webhooks.disabled_title)>
+                <p>{rich!(webhooks.disabled_text, reason = because)}</p>
             </Notice>
         }
     });
@@ -32,13 +33,13 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
             }
             .into_any()
         }
-        None => view! { <span class="text-muted">"Nothing sent yet"</span> }.into_any(),
+        None => view! { <span class="text-muted">{t!(webhooks.nothing_sent)}</span> }.into_any(),
     };
     let test = webhook.enabled.then(|| {
         view! {
             <Form action={form::action::<TestWebhook>()} bare=true>
                 <input type="hidden" name="id" value=webhook.id.to_string() />
-                <Button size=Size::Small icon=Glyph::Send>"Send a test"</Button>
+                <Button size=Size::Small icon=Glyph::Send>{t!(webhooks.send_test)}</Button>
             </Form>
         }
         .into_any()
@@ -49,18 +50,18 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
         <div class="grid gap-4">
             {disabled}
             <Facts>
-                <Fact term="URL"><span class="break-all">{url}</span></Fact>
-                <Fact term="Events">{events}</Fact>
-                <Fact term="Last delivery">{last}</Fact>
-                <Fact term="Waiting">{waiting}</Fact>
-                <Fact term="Given up"><Dead webhook /></Fact>
-                <Fact term="Created">{moment.distance(created_at)}</Fact>
+                <Fact term=t!(webhooks.url)><span class="break-all">{url}</span></Fact>
+                <Fact term=t!(webhooks.events)>{events}</Fact>
+                <Fact term=t!(webhooks.last_delivery)>{last}</Fact>
+                <Fact term=t!(webhooks.waiting)>{waiting}</Fact>
+                <Fact term=t!(webhooks.given_up)><Dead webhook /></Fact>
+                <Fact term=t!(webhooks.created)>{moment.distance(created_at)}</Fact>
             </Facts>
         </div>
     };
     match test {
-        Some(test) => view! { <Card title="Status" actions=test>{facts}</Card> }.into_any(),
-        None => view! { <Card title="Status">{facts}</Card> }.into_any(),
+        Some(test) => view! { <Card title=t!(webhooks.status) actions=test>{facts}</Card> }.into_any(),
+        None => view! { <Card title=t!(webhooks.status)>{facts}</Card> }.into_any(),
     }
 }
 
@@ -71,7 +72,7 @@ fn Dead(webhook: WebhookView) -> impl IntoView {
         view! {
             <Form action={form::action::<RetryDeadDeliveries>()} bare=true>
                 <input type="hidden" name="id" value=webhook.id.to_string() />
-                <Button size=Size::Small icon=Glyph::RefreshCw>"Retry all"</Button>
+                <Button size=Size::Small icon=Glyph::RefreshCw>{t!(webhooks.retry_all)}</Button>
             </Form>
         }
     });

@@ -10,24 +10,24 @@ const NAMED: usize = 3;
 /// What all kinds of a noun are about: "Requests", "Break-glass".
 pub(super) fn noun_title(noun: &str) -> &str {
     match noun {
-        "request" => "Requests",
-        "break_glass" => "Break-glass",
-        "policy" => "Policies",
-        "binding" => "Bindings",
-        "project" => "Projects",
-        "environment" => "Environments",
-        "cluster" => "Clusters",
-        "action" => "Actions",
-        "member" => "Members",
-        "delegation" => "Delegations",
-        "team" => "Teams",
-        "org_role" => "Org roles",
-        "token" => "API tokens",
-        "service_account" => "Service accounts",
-        "webhook" => "Webhooks",
-        "executor" => "Executors",
-        "organization" => "Organization",
-        "audit" => "Audit log",
+        "request" => t!(webhooks.group_requests),
+        "break_glass" => t!(webhooks.group_break_glass),
+        "policy" => t!(webhooks.group_policies),
+        "binding" => t!(webhooks.group_bindings),
+        "project" => t!(webhooks.group_projects),
+        "environment" => t!(webhooks.group_environments),
+        "cluster" => t!(webhooks.group_clusters),
+        "action" => t!(webhooks.group_actions),
+        "member" => t!(webhooks.group_members),
+        "delegation" => t!(webhooks.group_delegations),
+        "team" => t!(webhooks.group_teams),
+        "org_role" => t!(webhooks.group_org_roles),
+        "token" => t!(webhooks.group_tokens),
+        "service_account" => t!(webhooks.group_service_accounts),
+        "webhook" => t!(webhooks.group_webhooks),
+        "executor" => t!(webhooks.group_executors),
+        "organization" => t!(webhooks.group_organization),
+        "audit" => t!(webhooks.group_audit),
         other => other,
     }
 }
@@ -45,17 +45,17 @@ pub fn events_in_words(patterns: &[String]) -> String {
     let more = patterns.len().saturating_sub(NAMED);
     if more > 0 {
         let last = words.pop().unwrap_or_default();
-        words.push(format!("{last} and {more} more"));
+        words.push(t!(webhooks.and_more, last, count = more));
     }
     words.join(", ")
 }
 
 fn pattern_in_words(pattern: &str) -> String {
     if pattern == "*" {
-        return "All events".to_owned();
+        return t!(webhooks.all_events).to_owned();
     }
     if let Some(noun) = pattern.strip_suffix(".*") {
-        return format!("{}: all", noun_title(noun));
+        return t!(webhooks.all_of_group, group = noun_title(noun));
     }
     pattern.parse().map_or_else(|_| pattern.to_owned(), |kind: EventKind| kind.title().to_owned())
 }
@@ -63,8 +63,8 @@ fn pattern_in_words(pattern: &str) -> String {
 /// What a delivery tells of, in a few words.
 pub fn event_title(delivery: &DeliveryView) -> &'static str {
     match &delivery.event {
-        None => "Test",
-        Some(event) => event.kind.map_or("An event that cannot be read", EventKind::title),
+        None => t!(webhooks.test_event),
+        Some(event) => event.kind.map_or(t!(webhooks.unreadable_event), EventKind::title),
     }
 }
 

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use messages::outgoing::Format;
 use messages::webhooks::{DeliveryDetail, DeliveryState, DeliveryView, WebhookView};
 use service::webhooks;
+use words::view;
 
 use crate::components::settings::webhooks::{AttemptList, DeliveryBadge, RequestCard, event_title, look_again};
 use crate::components::settings::{Section, SettingsFrame};
@@ -52,7 +53,7 @@ fn body(viewer: Viewer, webhook: WebhookView, detail: DeliveryDetail) -> impl In
             between
             badges=Some(badges.into_any())
         >
-            <ErrorSummary title="It wasn't resent" errors={form::of::<RetryDelivery>().problems(&[])} />
+            <ErrorSummary title=t!(webhooks.resend_failed) errors={form::of::<RetryDelivery>().problems(&[])} />
             <div id="delivery" class="stack" data-live="" data-live-again=again>
                 <DeliveryFacts delivery=delivery.clone() enabled=webhook.enabled moment />
                 <AttemptList delivery attempts=detail.attempts.clone() moment />
@@ -71,36 +72,37 @@ fn DeliveryFacts(
 ) -> impl IntoView {
     let waits = delivery.state == DeliveryState::Waiting;
     let next = delivery.next_attempt_at.filter(|_| waits).map(|at| {
-        view! { <Fact term="Next attempt">{moment.distance(at)}</Fact> }
+        view! { <Fact term=t!(webhooks.next_attempt)>{moment.distance(at)}</Fact> }
     });
-    let delivered = delivery.delivered_at.map(|at| view! { <Fact term="Delivered">{moment.distance(at)}</Fact> });
+    let delivered =
+        delivery.delivered_at.map(|at| view! { <Fact term=t!(webhooks.delivered)>{moment.distance(at)}</Fact> });
     let event = delivery.event.as_ref().map(|event| {
         let sequence = event.sequence;
-        view! { <Fact term="Event">{format!("Number {sequence} of the audit log")}</Fact> }
+        view! { <Fact term=t!(webhooks.event)>{t!(webhooks.event_number, sequence)}</Fact> }
     });
     let facts = view! {
         <Facts>
-            <Fact term="Type"><Code>{delivery.kind.clone()}</Code></Fact>
+            <Fact term=t!(webhooks.event_type)><Code>{delivery.kind.clone()}</Code></Fact>
             {event}
-            <Fact term="Created">{moment.distance(delivery.created_at)}</Fact>
-            <Fact term="Attempts">{delivery.attempts}</Fact>
+            <Fact term=t!(webhooks.created)>{moment.distance(delivery.created_at)}</Fact>
+            <Fact term=t!(webhooks.attempts)>{delivery.attempts}</Fact>
             {next}
             {delivered}
         </Facts>
     };
     if waits {
-        return view! { <Card title="Delivery">{facts}</Card> }.into_any();
+        return view! { <Card title=t!(webhooks.delivery)>{facts}</Card> }.into_any();
     }
     let actions = if enabled {
         view! {
             <Form action={form::action::<RetryDelivery>()} bare=true>
                 <input type="hidden" name="id" value=delivery.id.to_string() />
-                <Button icon=Glyph::RefreshCw>"Send again"</Button>
+                <Button icon=Glyph::RefreshCw>{t!(webhooks.resend)}</Button>
             </Form>
         }
         .into_any()
     } else {
-        view! { <p class="text-sm text-muted">"Turn on the webhook to send it again."</p> }.into_any()
+        view! { <p class="text-sm text-muted">{t!(webhooks.resend_needs_enabled)}</p> }.into_any()
     };
-    view! { <Card title="Delivery" actions>{facts}</Card> }.into_any()
+    view! { <Card title=t!(webhooks.delivery) actions>{facts}</Card> }.into_any()
 }

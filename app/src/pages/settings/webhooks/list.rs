@@ -4,6 +4,7 @@ use governance::Permission;
 use leptos::prelude::*;
 use messages::webhooks::WebhookView;
 use service::webhooks;
+use words::view;
 
 use crate::components::settings::webhooks::WebhookRow;
 use crate::components::settings::{Section, SettingsFrame};
@@ -28,25 +29,26 @@ pub fn WebhooksPage() -> impl IntoView {
 fn body(viewer: Viewer, webhooks: Vec<WebhookView>) -> impl IntoView {
     let moment = viewer.moment;
     let new = || {
-        view! { <LinkButton href="/settings/webhooks/new" variant=Variant::Primary icon=Glyph::Plus>"New webhook"</LinkButton> }
+        view! { <LinkButton href="/settings/webhooks/new" variant=Variant::Primary icon=Glyph::Plus>{t!(webhooks.new)}</LinkButton> }
     };
     let actions = (!webhooks.is_empty()).then(new);
     let list = if webhooks.is_empty() {
         view! {
             <EmptyState
                 icon=Glyph::Webhook
-                title="No webhooks yet"
-                text="Send events to your pipeline, chat or on-call tool. Events are signed, and retried until they \
-                      arrive."
+                title=t!(webhooks.empty_title)
+                text=t!(webhooks.empty_text)
             >
                 {new()}
             </EmptyState>
         }
         .into_any()
     } else {
-        let columns = ["Name", "Events", "State", "Last delivery"].map(Column::text).to_vec();
+        let columns = [t!(webhooks.name), t!(webhooks.events), t!(webhooks.state), t!(webhooks.last_delivery)]
+            .map(Column::text)
+            .to_vec();
         let rows: Vec<_> = webhooks.into_iter().map(|webhook| view! { <WebhookRow webhook moment /> }).collect();
-        view! { <Table caption="Webhooks" columns>{rows}</Table> }.into_any()
+        view! { <Table caption=t!(webhooks.caption) columns>{rows}</Table> }.into_any()
     };
     view! {
         <SettingsFrame

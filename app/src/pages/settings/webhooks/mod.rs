@@ -12,9 +12,9 @@ pub use show::WebhookPage;
 
 /// The form's fields, as the reader knows them.
 const LABELS: [(&str, &str); 5] = [
-    ("name", "Name"),
-    ("url", "URL"),
-    ("events", "Events"),
-    ("cdevents", "CDEvents version"),
-    ("chat", "Chat program"),
+    ("name", t!(webhooks.name)),
+    ("url", t!(webhooks.url)),
+    ("events", t!(webhooks.events)),
+    ("cdevents", t!(webhooks.cdevents)),
+    ("chat", t!(webhooks.chat)),
 ];

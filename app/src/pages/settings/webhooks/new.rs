@@ -4,6 +4,7 @@ use governance::Permission;
 use leptos::prelude::*;
 use messages::outgoing::{CdEventsVersion, Chat, Format};
 use messages::webhooks::WebhookBody;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::webhooks::{EventPreset, EventPresets, WebhookFields};
@@ -32,11 +33,8 @@ pub fn NewWebhookPage() -> impl IntoView {
             chat: (format == Format::Slack).then_some(Chat::Auto),
         };
         let (title, description) = match format {
-            Format::Standard => ("New webhook", "You'll see the signing secret once, on the next page."),
-            Format::Slack => (
-                "New Slack channel",
-                "Posts a message with a link for each event. Also works with Mattermost and Rocket.Chat.",
-            ),
+            Format::Standard => (t!(webhooks.new), t!(webhooks.new_description)),
+            Format::Slack => (t!(webhooks.new_slack), t!(webhooks.new_slack_description)),
         };
         let form = Typed::new(form::of::<CreateWebhook>());
         view! {
@@ -53,8 +51,8 @@ pub fn NewWebhookPage() -> impl IntoView {
                         <Once />
                         <WebhookFields form stored />
                         <div class="actions">
-                            <Button variant=Variant::Primary>"Create webhook"</Button>
-                            <LinkButton href=Section::Webhooks.path() variant=Variant::Ghost>"Cancel"</LinkButton>
+                            <Button variant=Variant::Primary>{t!(webhooks.create)}</Button>
+                            <LinkButton href=Section::Webhooks.path() variant=Variant::Ghost>{t!(webhooks.cancel)}</LinkButton>
                         </div>
                     </Form>
                 </Card>

@@ -8,6 +8,7 @@ use messages::outgoing::Format;
 use messages::webhooks::{DeliveryState, DeliveryView, WebhookBody, WebhookView};
 use service::page::Seek;
 use service::webhooks;
+use words::view;
 
 use super::LABELS;
 use crate::components::settings::webhooks::{
@@ -67,9 +68,9 @@ fn body(data: WebhookPageData) -> impl IntoView {
             badges=Some(badges.into_any())
         >
             {form::secret().map(|secret| view! { <SecretShown secret /> })}
-            <ErrorSummary title="The test wasn't sent" errors={form::of::<TestWebhook>().problems(&[])} />
-            <ErrorSummary title="Nothing was resent" errors={form::of::<RetryDeadDeliveries>().problems(&[])} />
-            <ErrorSummary title="The secret wasn't rotated" errors={form::of::<RotateWebhookSecret>().problems(&[])} />
+            <ErrorSummary title=t!(webhooks.test_failed) errors={form::of::<TestWebhook>().problems(&[])} />
+            <ErrorSummary title=t!(webhooks.retry_failed) errors={form::of::<RetryDeadDeliveries>().problems(&[])} />
+            <ErrorSummary title=t!(webhooks.rotate_failed) errors={form::of::<RotateWebhookSecret>().problems(&[])} />
             <div id="webhook-status" data-live="" data-live-again=again>
                 <WebhookStatus webhook=webhook.clone() moment />
             </div>
@@ -78,9 +79,9 @@ fn body(data: WebhookPageData) -> impl IntoView {
             {(webhook.format == Format::Standard).then(|| view! { <SecretCard webhook=webhook.clone() moment /> })}
             <Destructive
                 id="delete"
-                title="Delete webhook"
-                text="Waiting events won't be sent. This also deletes its delivery history. The audit log stays."
-                question=format!("Delete the webhook {}?", webhook.name)
+                title=t!(webhooks.delete)
+                text=t!(webhooks.delete_text)
+                question=t!(webhooks.delete_question, name = webhook.name)
                 action={form::action::<DeleteWebhook>()}
                 target=webhook.id.to_string()
             />
@@ -106,12 +107,12 @@ fn EditWebhook(webhook: WebhookView) -> impl IntoView {
         chat: webhook.chat,
     };
     view! {
-        <Card title="Settings">
+        <Card title=t!(webhooks.settings)>
             <Form action={form::action::<UpdateWebhook>()}>
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
                 <WebhookFields form stored keeps />
-                <div class="actions"><Button variant=Variant::Primary>"Save webhook"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(webhooks.save)}</Button></div>
             </Form>
         </Card>
     }
@@ -130,7 +131,7 @@ fn Deliveries(
     let at = move |state: Option<DeliveryState>, after: Option<&str>| {
         link(&path, &[("state", state.map(DeliveryState::key)), ("after", after)])
     };
-    let mut tabs = vec![Tab::new("All", at(None, None), state.is_none())];
+    let mut tabs = vec![Tab::new(t!(webhooks.deliveries_all), at(None, None), state.is_none())];
     tabs.extend(DeliveryState::ALL.into_iter().map(|each| {
         let tab = Tab::new(delivery_state(each), at(Some(each), None), state == Some(each));
         match each {
@@ -142,14 +143,12 @@ fn Deliveries(
     let newest = after.map(|_| at(state, None));
     let older = deliveries.next.as_deref().map(|next| at(state, Some(next)));
     let (count, several) = (deliveries.items.len(), newest.is_some() || older.is_some());
-    let summary = if count == 1 { "1 delivery".to_owned() } else { format!("{count} deliveries") };
+    let summary = t!(webhooks.deliveries_page_summary, count);
     let pages = several.then(|| view! { <div class="card-footer"><Pagination newest older summary /></div> });
     let list = if deliveries.items.is_empty() {
         let (title, text) = match state {
-            None => ("Nothing sent yet", "New events and tests appear here. Deliveries are kept for 30 days."),
-            Some(_) => {
-                ("None in this state", "Deliveries are kept for 30 days. Failed ones stay until you send them again.")
-            }
+            None => (t!(webhooks.nothing_sent), t!(webhooks.deliveries_empty_text)),
+            Some(_) => (t!(webhooks.deliveries_filtered_title), t!(webhooks.deliveries_filtered_text)),
         };
         view! { <EmptyState icon=Glyph::Send title text /> }.into_any()
     } else {
@@ -157,8 +156,8 @@ fn Deliveries(
     };
     view! {
         <div id="deliveries" data-live="">
-            <Card title="Deliveries" flush=true>
-                <Tabs label="States of deliveries" tabs />
+            <Card title=t!(webhooks.deliveries) flush=true>
+                <Tabs label=t!(webhooks.deliveries_tabs) tabs />
                 {list}
                 {pages}
             </Card>

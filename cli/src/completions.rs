@@ -7,20 +7,14 @@ use clap_complete::Shell;
 use governance::wire::actions::ActionView;
 use std::io;
 
-const HELP: &str = "\
-Examples:
-  countersign completions bash > ~/.local/share/bash-completion/completions/countersign
-  countersign completions zsh --own-actions > ~/.zfunc/_countersign
-  countersign completions fish > ~/.config/fish/completions/countersign.fish";
-
 /// The arguments of `completions`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.completions_notes))]
 pub struct Args {
-    /// The shell
+    #[arg(help = t!(help.completions_shell))]
     #[arg(value_enum, value_name = "SHELL")]
     shell: Shell,
-    /// Also complete your organization's own actions, in bash, zsh and fish. Asks the server once, now
+    #[arg(help = t!(help.completions_own_actions))]
     #[arg(long)]
     own_actions: bool,
     #[command(flatten)]

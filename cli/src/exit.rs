@@ -30,23 +30,7 @@ pub const NOT_EXECUTABLE: u8 = 126;
 pub const NOT_FOUND: u8 = 127;
 
 /// All of them in words, for the help and for docs/cli.md.
-pub const TABLE: &str = "\
-Exit status:
-  0    done. For `run`, COMMAND's status
-  1    the check failed (policy test, audit verify)
-  2    an argument or a file can't be used
-  3    something would change (policy plan --exit-code)
-  10   the request was rejected
-  11   the request expired
-  12   the request was cancelled
-  13   the server refused. Every reason is printed
-  14   the server can't be reached, or not within --patience
-  15   a webhook executor runs the request. COMMAND was not run
-  16   the request ran and failed (request wait --executed)
-  20   still waiting for approval
-  126  COMMAND can't be started
-  127  COMMAND was not found
-  128+n  a signal ended COMMAND, or `run` itself before COMMAND was started";
+pub const TABLE: &str = t!(help.exit_statuses);
 
 /// The status of who was ended by a signal, as shells say it.
 pub fn of_signal(number: i32) -> u8 {

@@ -1,73 +1,54 @@
 //! `countersign inbox`: what waits.
 
 use crate::client::{Client, Failure, Server, given};
-use crate::output::{Output, count, json};
+use crate::output::{Output, json};
 use crate::request::print_summary;
 use crate::{Streams, exit, value_or_status};
 use governance::wire::Page;
 use governance::wire::requests::RequestView;
 use std::io;
 
-const HELP: &str = "\
-Lists the pending requests that you can approve now. Log in first: `countersign login --email EMAIL`.
-
-API tokens can't review. If you have only a token, this lists all pending requests, as with --all. The token needs
-the scope requests.read.
-
-With --output json, it prints a list of requests as in `GET /requests`.
-
-Examples:
-  countersign inbox
-  countersign inbox --all --project api --stale
-  countersign inbox --mine --output json | jq -r '.[].url'
-
-Exit status:
-  0   listed, even if there are none
-  2   you aren't logged in, and there is no token
-  13  the server refused
-  14  the server can't be reached";
-
 /// The arguments of `inbox`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.inbox_notes))]
 pub struct Args {
-    /// Show all pending requests, not only those that you can approve
+    #[arg(help = t!(help.inbox_all))]
     #[arg(long)]
     all: bool,
-    /// Show your own requests
+    #[arg(help = t!(help.inbox_mine))]
     #[arg(long, conflicts_with_all = ["all", "requester"])]
     mine: bool,
-    /// Only requests by this member (id, email address or name)
+    #[arg(help = t!(help.inbox_requester))]
     #[arg(long, value_name = "MEMBER")]
     requester: Option<String>,
-    /// Only this type: cluster, project, release, promotion, rollback or security
+    #[arg(help = t!(help.inbox_type))]
     #[arg(long = "type", value_name = "TYPE")]
     kind: Option<String>,
-    /// Only this project (slug or id)
+    #[arg(help = t!(help.inbox_project))]
     #[arg(long, value_name = "PROJECT")]
     project: Option<String>,
-    /// Only this environment (name or id)
+    #[arg(help = t!(help.inbox_environment))]
     #[arg(long, value_name = "ENVIRONMENT")]
     environment: Option<String>,
-    /// Only this cluster (slug or id)
+    #[arg(help = t!(help.inbox_cluster))]
     #[arg(long, value_name = "CLUSTER")]
     cluster: Option<String>,
-    /// Only this policy (name or id)
+    #[arg(help = t!(help.inbox_policy))]
     #[arg(long, value_name = "POLICY")]
     policy: Option<String>,
-    /// Only requests that have waited for more than a day
+    #[arg(help = t!(help.inbox_stale))]
     #[arg(long)]
     stale: bool,
-    /// Search by number, reason, action, target or requester
+    #[arg(help = t!(help.inbox_query))]
     #[arg(long, short, allow_hyphen_values = true, value_name = "TEXT")]
     query: Option<String>,
-    /// Sort by newest, oldest or risk
+    #[arg(help = t!(help.inbox_order))]
     #[arg(long, value_name = "ORDER")]
     order: Option<String>,
-    /// Show at most this many
+    #[arg(help = t!(help.inbox_limit))]
     #[arg(long, default_value_t = 50, value_name = "NUMBER")]
     limit: usize,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -83,11 +64,11 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match value_or_status(got, streams)? {
         Err(status) => return Ok(status),
         Ok((requests, _)) if args.output == Output::Json => json(streams.out, &requests)?,
-        Ok((requests, _)) if requests.is_empty() => writeln!(streams.out, "No requests found.")?,
+        Ok((requests, _)) if requests.is_empty() => writeln!(streams.out, "{}", t!(requests.none_found))?,
         Ok((requests, more)) => {
             requests.iter().try_for_each(|request| print_summary(request, streams.out))?;
-            let more = if more { ". Use --limit to see more" } else { "" };
-            writeln!(streams.out, "{}{more}", count(requests.len(), "request"))?;
+            let more = if more { t!(requests.more) } else { "" };
+            writeln!(streams.out, "{}{more}", t!(requests.total, count = requests.len()))?;
         }
     }
     Ok(exit::DONE)

@@ -33,16 +33,8 @@ use client::Failure;
 use std::ffi::OsString;
 use std::io::{self, Write};
 
-const HELP: &str = "\
-Examples:
-  countersign login --url https://countersign.example.com
-  countersign run --action release.deploy --project api --environment production -- ./deploy.sh
-  countersign inbox
-  countersign review approve 42 --comment 'Looks fine'
-  countersign COMMAND --help";
-
-/// Approval policies for high-risk operations.
 #[derive(Parser)]
+#[command(about = t!(help.about))]
 #[command(name = "countersign", version, long_version = version(), arg_required_else_help = true)]
 struct Cli {
     #[command(subcommand)]
@@ -51,27 +43,27 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Run a command once it's approved.
+    #[command(about = t!(help.run_about))]
     Run(Box<run::Args>),
-    /// Open, show, wait for and cancel requests.
+    #[command(about = t!(help.request_about))]
     Request(request::Args),
-    /// Approve or reject requests.
+    #[command(about = t!(help.review_about))]
     Review(review::Args),
-    /// List requests that need your approval.
+    #[command(about = t!(help.inbox_about))]
     Inbox(inbox::Args),
-    /// Start, end and list break-glass sessions.
+    #[command(about = t!(help.break_glass_about))]
     BreakGlass(break_glass::Args),
-    /// Test, list and change approval policies.
+    #[command(about = t!(help.policy_about))]
     Policy(policy::Args),
-    /// Export and verify the audit log.
+    #[command(about = t!(help.audit_about))]
     Audit(audit::Args),
-    /// Log in with an API token or a password.
+    #[command(about = t!(help.login_about))]
     Login(login::LoginArgs),
-    /// Log out and delete saved credentials.
+    #[command(about = t!(help.logout_about))]
     Logout(login::LogoutArgs),
-    /// Generate shell completions.
+    #[command(about = t!(help.completions_about))]
     Completions(completions::Args),
-    /// Generate manual pages.
+    #[command(about = t!(help.man_about))]
     Man(man::Args),
 }
 
@@ -153,12 +145,12 @@ fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
 
 /// What `--version` tells; `-V` tells the first part alone.
 fn version() -> String {
-    format!("{} (time zone data {})", env!("CARGO_PKG_VERSION"), governance::zone::edition())
+    t!(common.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
 }
 
 /// The command line as it is understood, described and completed.
 fn command() -> clap::Command {
-    Cli::command().after_help(format!("{HELP}\n\n{}", exit::TABLE))
+    Cli::command().after_help(format!("{}\n\n{}", t!(help.notes), exit::TABLE))
 }
 
 /// The value. Where there is none, prints why and gives the exit status.

@@ -6,16 +6,11 @@ use clap_mangen::Man;
 use std::io;
 use std::path::{Path, PathBuf};
 
-const HELP: &str = "\
-Examples:
-  countersign man | man -l -
-  countersign man --folder ~/.local/share/man/man1 && man countersign-run";
-
 /// The arguments of `man`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.man_notes))]
 pub struct Args {
-    /// Write a page for each command to this folder, instead of printing the first page
+    #[arg(help = t!(help.man_folder))]
     #[arg(long, value_name = "FOLDER")]
     folder: Option<PathBuf>,
 }

@@ -15,10 +15,10 @@ pub const DIM: Style = Style::new().dimmed();
 /// For people or for machines.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum Output {
-    /// Text, coloured on a terminal
+    #[value(help = t!(help.output_human))]
     #[default]
     Human,
-    /// One JSON document on standard output
+    #[value(help = t!(help.output_json))]
     Json,
 }
 
@@ -29,11 +29,6 @@ pub enum Output {
 pub fn json(out: &mut dyn Write, value: &impl Serialize) -> io::Result<()> {
     serde_json::to_writer_pretty(&mut *out, value)?;
     writeln!(out)
-}
-
-/// "1 file", "2 files".
-pub fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
 /// "1,000,000".
@@ -54,10 +49,10 @@ pub fn span(time: Duration) -> String {
     let seconds = time.as_secs();
     let (minutes, hours, days) = (seconds / 60, seconds / 3600, seconds / 86_400);
     match () {
-        () if days > 0 => format!("{days} d {} h", hours % 24),
-        () if hours > 0 => format!("{hours} h {} min", minutes % 60),
-        () if minutes > 0 => format!("{minutes} min {} s", seconds % 60),
-        () => format!("{seconds} s"),
+        () if days > 0 => t!(common.days_hours, days, hours = hours % 24),
+        () if hours > 0 => t!(common.hours_minutes, hours, minutes = minutes % 60),
+        () if minutes > 0 => t!(common.minutes_seconds, minutes, seconds = seconds % 60),
+        () => t!(common.seconds, seconds),
     }
 }
 
@@ -66,7 +61,7 @@ pub fn listed(names: &[String]) -> String {
     match names {
         [] => String::new(),
         [one] => one.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+        [first @ .., last] => t!(common.list, others = first.join(", "), last),
     }
 }
 

@@ -48,10 +48,10 @@ impl WebhookBody {
         let events = EventFilter::parse("events", &self.events);
         let format = self.format.unwrap_or_default();
         if self.cdevents.is_some() && format != Format::Standard {
-            errors.add("cdevents", "is for the format standard");
+            errors.add("cdevents", t!(webhooks.standard_format_only));
         }
         if self.chat.is_some() && format != Format::Slack {
-            errors.add("chat", "is for the format slack");
+            errors.add("chat", t!(webhooks.slack_format_only));
         }
         match (endpoint, events) {
             (Ok(endpoint), Ok(events)) => {

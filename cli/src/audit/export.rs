@@ -9,75 +9,59 @@ use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
-const HELP: &str = "\
-Exports all matching events, oldest first. The export itself is logged, too. If it's cut off, the command ends
-with 14, and no incomplete file is left.
-
-The token needs the scope audit.read.
-
-Examples:
-  countersign audit export --to log.jsonl && countersign audit verify log.jsonl --public-key audit.pem
-  countersign audit export --format csv --kind request.approved,request.rejected --from 2026-01-01T00:00:00Z
-
-Exit status:
-  0   exported completely
-  2   the file can't be written
-  13  the server refused
-  14  the server can't be reached, or the export was cut off";
-
 /// What it is written as.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
-    /// For `audit verify` and your own tools
+    #[value(help = t!(help.audit_export_format_jsonl))]
     Jsonl,
-    /// For spreadsheets. Not signed
+    #[value(help = t!(help.audit_export_format_csv))]
     Csv,
 }
 
 /// The arguments of `audit export`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.audit_export_notes))]
 pub struct Args {
-    /// File format
+    #[arg(help = t!(help.audit_export_format))]
     #[arg(long, value_enum, default_value = "jsonl", value_name = "FORMAT")]
     format: Format,
-    /// Write to this file instead of standard output
+    #[arg(help = t!(help.audit_export_to))]
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// Only events by this member (id, email address or name)
+    #[arg(help = t!(help.audit_export_actor))]
     #[arg(long, value_name = "MEMBER")]
     actor: Option<String>,
-    /// Only these kinds of events, separated by commas
+    #[arg(help = t!(help.audit_export_kind))]
     #[arg(long, value_name = "KINDS")]
     kind: Option<String>,
-    /// Only events in this project (slug or id)
+    #[arg(help = t!(help.audit_export_project))]
     #[arg(long, value_name = "PROJECT")]
     project: Option<String>,
-    /// Only events in this environment (project/name, a name with --project, or an id)
+    #[arg(help = t!(help.audit_export_environment))]
     #[arg(long, value_name = "ENVIRONMENT")]
     environment: Option<String>,
-    /// Only events on this cluster (slug or id)
+    #[arg(help = t!(help.audit_export_cluster))]
     #[arg(long, value_name = "CLUSTER")]
     cluster: Option<String>,
-    /// Only events of this request (number or id)
+    #[arg(help = t!(help.audit_export_request))]
     #[arg(long, value_name = "REQUEST")]
     request: Option<String>,
-    /// Only events of this break-glass session (id)
+    #[arg(help = t!(help.audit_export_session))]
     #[arg(long, value_name = "SESSION")]
     session: Option<String>,
-    /// Only events from this time on, such as 2026-01-31T00:00:00Z
+    #[arg(help = t!(help.audit_export_from))]
     #[arg(long, value_name = "INSTANT")]
     from: Option<String>,
-    /// Only events before this time
+    #[arg(help = t!(help.audit_export_until))]
     #[arg(long, value_name = "INSTANT")]
     until: Option<String>,
-    /// Only important events
+    #[arg(help = t!(help.audit_export_prominent))]
     #[arg(long)]
     prominent: bool,
-    /// Only events with this text in their subject or details
+    #[arg(help = t!(help.audit_export_query))]
     #[arg(long, short, allow_hyphen_values = true, value_name = "TEXT")]
     query: Option<String>,
-    /// Output format of the confirmation, with --to
+    #[arg(help = t!(help.audit_export_output))]
     #[arg(long, value_enum, default_value_t, requires = "to", value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -105,7 +89,9 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     };
     match args.output {
         Output::Json => json(streams.out, &json!({ "file": file, "bytes": bytes }))?,
-        Output::Human => writeln!(streams.out, "{}: {} bytes", file.display(), thousands(bytes))?,
+        Output::Human => {
+            writeln!(streams.out, "{}", t!(audit.exported, file = file.display(), bytes = thousands(bytes)))?
+        }
     }
     Ok(exit::DONE)
 }
@@ -141,7 +127,7 @@ fn copy(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, F
             Ok(read) => read,
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Err(error) => {
-                let says = format!("the export was cut off after {} bytes: {error}", thousands(bytes));
+                let says = t!(audit.cut_off, bytes = thousands(bytes), error);
                 return Ok(Err(Failure::Away { says, status: None, after: None }));
             }
         };

@@ -16,9 +16,9 @@ pub struct Args {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Export the audit log to a file.
+    #[command(about = t!(help.audit_export_about))]
     Export(Box<export::Args>),
-    /// Verify an export of the audit log, offline.
+    #[command(about = t!(help.audit_verify_about))]
     Verify(verify::Args),
 }
 

@@ -20,11 +20,11 @@ pub struct Args {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Start a session that skips approvals and freezes.
+    #[command(about = t!(help.break_glass_start_about))]
     Start(start::Args),
-    /// End a session early.
+    #[command(about = t!(help.break_glass_revoke_about))]
     Revoke(revoke::Args),
-    /// Show active sessions, or one.
+    #[command(about = t!(help.break_glass_status_about))]
     Status(status::Args),
 }
 

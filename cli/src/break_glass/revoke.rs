@@ -10,32 +10,17 @@ use governance::wire::Page;
 use governance::wire::break_glass::{RevokeBody, SessionView};
 use std::io;
 
-const HELP: &str = "\
-Without SESSION, it ends your own active session. To end someone else's, you need the permission break_glass.revoke.
-
-API tokens can't do this. Log in first: `countersign login --email EMAIL`.
-
-Examples:
-  countersign break-glass revoke --reason 'Checkout is up again'
-  countersign break-glass revoke 01900000-0000-7000-8000-000000000007
-
-Exit status:
-  0   the session has ended
-  2   you aren't logged in, or have no active session
-  13  the server refused
-  14  the server can't be reached";
-
 /// The arguments of `break-glass revoke`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.break_glass_revoke_notes))]
 pub struct Args {
-    /// The session's id
+    #[arg(help = t!(help.break_glass_revoke_session))]
     #[arg(value_name = "SESSION")]
     session: Option<BreakGlassSessionId>,
-    /// Why, shown in the audit log
+    #[arg(help = t!(help.break_glass_revoke_reason))]
     #[arg(long, default_value = "", hide_default_value = true, allow_hyphen_values = true, value_name = "TEXT")]
     reason: String,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -66,5 +51,5 @@ fn own(client: &Client) -> Result<BreakGlassSessionId, Failure> {
     let me = me(client)?;
     let page: Page<SessionView> = client.get("/break-glass-sessions", &[("status", "active"), ("limit", "200")])?;
     let own = page.items.iter().find(|session| session.holder.id == me).map(|session| session.id);
-    own.ok_or_else(|| Failure::Unusable("you have no active break-glass session".to_owned()))
+    own.ok_or_else(|| Failure::Unusable(t!(break_glass.no_own_session).to_owned()))
 }

@@ -12,60 +12,39 @@ use governance::wire::break_glass::{ScopeBody, StartBody, Started};
 use std::io;
 use std::time::Duration;
 
-const HELP: &str = "\
-Use this only when you can't wait for approval. Until the session ends, your requests for these actions skip
-approvals and freezes. Each one is logged, the security team is notified, and someone else reviews the session
-afterwards. --understood confirms that you know this.
-
-API tokens can't start a session. Log in first: `countersign login --email EMAIL`. If your organization requires
-it, this asks for a code from your authenticator app. To cover requests that you send with an API token, add
---for-token with its name or first characters, such as csn_sMC9.
-
-Examples:
-  countersign break-glass start --reason 'Checkout is down' --action release.deploy \\
-    --environment api/production --for 45m --understood
-  countersign run --action release.deploy --project api --environment production --reason hotfix -- ./deploy.sh
-
-Exit status:
-  0   the session is active
-  2   you aren't logged in, --understood is missing, or --for-token fits no token or several
-  13  the server refused
-  14  the server can't be reached
-  20  the session needs approval, and starts when it's approved";
-
 /// The arguments of `break-glass start`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.break_glass_start_notes))]
 pub struct Args {
-    /// Why, shown with every event of the session
+    #[arg(help = t!(help.break_glass_start_reason))]
     #[arg(long, allow_hyphen_values = true, value_name = "TEXT")]
     reason: String,
-    /// A protected action to cover. Repeat for more
+    #[arg(help = t!(help.break_glass_start_action))]
     #[arg(long = "action", required = true, value_name = "ACTION")]
     #[arg(value_parser = AnyAction, hide_possible_values = true)]
     actions: Vec<Action>,
-    /// Cover the whole organization
+    #[arg(help = t!(help.break_glass_start_organization))]
     #[arg(long, required_unless_present_any = ["projects", "environments", "clusters"])]
     organization: bool,
-    /// A project to cover, by slug. Repeat for more
+    #[arg(help = t!(help.break_glass_start_project))]
     #[arg(long = "project", value_name = "PROJECT")]
     projects: Vec<String>,
-    /// An environment to cover, by project/name. Repeat for more
+    #[arg(help = t!(help.break_glass_start_environment))]
     #[arg(long = "environment", value_name = "PROJECT/NAME")]
     environments: Vec<String>,
-    /// A cluster to cover, by slug. Repeat for more
+    #[arg(help = t!(help.break_glass_start_cluster))]
     #[arg(long = "cluster", value_name = "CLUSTER")]
     clusters: Vec<String>,
-    /// How long, in whole minutes. Your organization sets the limits
+    #[arg(help = t!(help.break_glass_start_for))]
     #[arg(long = "for", value_parser = humantime::parse_duration, value_name = "TIME")]
     time: Duration,
-    /// One of your API tokens to cover, by name, first characters or id. Repeat for more
+    #[arg(help = t!(help.break_glass_start_for_token))]
     #[arg(long = "for-token", value_name = "TOKEN")]
     tokens: Vec<String>,
-    /// Confirm that every skipped approval is logged, announced and reviewed
+    #[arg(help = t!(help.break_glass_start_understood))]
     #[arg(long, required = true)]
     understood: bool,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -88,8 +67,12 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         (Output::Human, Started::Active { session }) => print_session(session, client.now(), streams.out)?,
         (Output::Human, Started::Pending { request, number }) => {
             let url = client.page(&format!("/approvals/{request}"));
-            writeln!(streams.out, "{YELLOW}Request #{number} is waiting for approval{YELLOW:#}: {BOLD}{url}{BOLD:#}")?;
-            writeln!(streams.out, "The session starts when it's approved.")?;
+            writeln!(
+                streams.out,
+                "{YELLOW}{}{YELLOW:#}: {BOLD}{url}{BOLD:#}",
+                t!(common.waiting_for_approval, number)
+            )?;
+            writeln!(streams.out, "{}", t!(break_glass.starts_when_approved))?;
         }
     }
     Ok(status)
@@ -116,5 +99,5 @@ fn start(args: &Args, client: Client) -> Result<(Client, Started), Failure> {
 fn minutes(time: Duration) -> Result<i64, Failure> {
     let whole = time.as_secs().is_multiple_of(60) && time.subsec_nanos() == 0;
     let minutes = i64::try_from(time.as_secs() / 60).ok().filter(|_| whole);
-    minutes.ok_or_else(|| Failure::Unusable("--for must be in whole minutes, such as 45m or 2h".to_owned()))
+    minutes.ok_or_else(|| Failure::Unusable(t!(break_glass.whole_minutes).to_owned()))
 }

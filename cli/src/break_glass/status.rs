@@ -8,32 +8,17 @@ use governance::ids::BreakGlassSessionId;
 use governance::wire::break_glass::SessionView;
 use std::io;
 
-const HELP: &str = "\
-With --output json, it prints a list of sessions as in `GET /break-glass-sessions`, or one object with SESSION.
-
-The token needs the scope requests.read.
-
-Examples:
-  countersign break-glass status
-  countersign break-glass status --owing
-
-Exit status:
-  0   shown, even if there are none
-  2   you aren't logged in, and there is no token
-  13  the server refused
-  14  the server can't be reached";
-
 /// The arguments of `break-glass status`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.break_glass_status_notes))]
 pub struct Args {
-    /// The session's id. Defaults to all active sessions
+    #[arg(help = t!(help.break_glass_status_session))]
     #[arg(value_name = "SESSION")]
     session: Option<BreakGlassSessionId>,
-    /// Show ended sessions that need review, oldest first
+    #[arg(help = t!(help.break_glass_status_owing))]
     #[arg(long, conflicts_with = "session")]
     owing: bool,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -62,7 +47,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 }
 
 fn none(args: &Args) -> &'static str {
-    if args.owing { "No break-glass sessions need review." } else { "No active break-glass sessions." }
+    if args.owing { t!(break_glass.none_to_review) } else { t!(break_glass.none_active) }
 }
 
 fn seen(args: &Args, client: &Client) -> Result<Vec<SessionView>, Failure> {

@@ -25,14 +25,9 @@ fn one(own: &[TokenView], named: &str) -> Result<Uuid, Failure> {
     let named = harmless(named);
     let says = match fitting.as_slice() {
         [token] => return Ok(token.id),
-        [] if own.is_empty() => "you have no valid API token".to_owned(),
-        [] => format!("`{named}` is none of your API tokens. You have {}", told(own.iter())),
-        several => {
-            format!(
-                "`{named}` fits several of your API tokens: {}. Name one by its prefix",
-                told(several.iter().copied())
-            )
-        }
+        [] if own.is_empty() => t!(break_glass.no_tokens).to_owned(),
+        [] => t!(break_glass.unknown_token, name = named, tokens = told(own.iter())),
+        several => t!(break_glass.ambiguous_token, name = named, tokens = told(several.iter().copied())),
     };
     Err(Failure::Unusable(says))
 }
@@ -60,7 +55,5 @@ fn unlisted(failure: Failure, client: &Client) -> Failure {
         return failure;
     }
     let page = client.page("/break-glass/start");
-    Failure::Unusable(format!(
-        "you need the permission tokens.manage to name a token here. Choose it at {page} instead"
-    ))
+    Failure::Unusable(t!(break_glass.cannot_list_tokens, url = page))
 }

@@ -30,10 +30,8 @@ pub fn checked(answer: Result<Response<Body>, Error>, clock: &Clock) -> Result<R
     clock.set(answer.headers());
     let status = answer.status();
     if let (true, Some(there)) = (status.is_redirection(), answer.headers().get("location")) {
-        let there = there.to_str().unwrap_or("another address");
-        return Err(Failure::Unreachable(format!(
-            "the server redirects to {there}. Use the address of the server itself"
-        )));
+        let there = there.to_str().unwrap_or(t!(connection.another_address));
+        return Err(Failure::Unreachable(t!(connection.redirects, there)));
     }
     if status.is_success() {
         return Ok(answer);
@@ -90,22 +88,15 @@ fn passes(status: StatusCode) -> bool {
 
 /// An answer that is not from a Countersign server: what most likely gave it, and what helps.
 fn foreign(status: StatusCode) -> String {
-    let (did, advice) = match status {
-        StatusCode::PAYLOAD_TOO_LARGE => ("refused the request", "Raise its limit (nginx: client_max_body_size)"),
-        StatusCode::UNAUTHORIZED | StatusCode::PROXY_AUTHENTICATION_REQUIRED => {
-            ("refused the request", "It has its own login. Let requests to /api through")
-        }
-        StatusCode::FORBIDDEN => ("refused the request", "Its rules block this. Let requests to /api through"),
-        StatusCode::TOO_MANY_REQUESTS => ("refused the request", "It has its own rate limit"),
-        StatusCode::REQUEST_TIMEOUT | StatusCode::GATEWAY_TIMEOUT => {
-            ("didn't wait for the answer", "Raise its timeout (nginx: proxy_read_timeout)")
-        }
-        StatusCode::BAD_GATEWAY | StatusCode::SERVICE_UNAVAILABLE => {
-            ("can't reach it", "Check that the server is running at the address that the proxy uses")
-        }
-        _ => return format!("the answer ({status}) isn't from a Countersign server of this version"),
-    };
-    format!("a proxy in front of the server {did}: {status}. {advice}")
+    match status {
+        StatusCode::PAYLOAD_TOO_LARGE => t!(connection.proxy_size_limit, status),
+        StatusCode::UNAUTHORIZED | StatusCode::PROXY_AUTHENTICATION_REQUIRED => t!(connection.proxy_login, status),
+        StatusCode::FORBIDDEN => t!(connection.proxy_rules, status),
+        StatusCode::TOO_MANY_REQUESTS => t!(connection.proxy_rate_limit, status),
+        StatusCode::REQUEST_TIMEOUT | StatusCode::GATEWAY_TIMEOUT => t!(connection.proxy_timeout, status),
+        StatusCode::BAD_GATEWAY | StatusCode::SERVICE_UNAVAILABLE => t!(connection.proxy_no_server, status),
+        _ => t!(connection.not_countersign, status),
+    }
 }
 
 /// `Retry-After` in seconds, which is how Countersign and proxies in front of it write it.

@@ -63,8 +63,10 @@ impl Failure {
     /// When it cannot be written.
     pub fn tell(&self, err: &mut dyn Write) -> io::Result<u8> {
         match self {
-            Self::Unusable(says) => writeln!(err, "{RED}error{RED:#}: {says}")?,
-            Self::Unreachable(says) | Self::Away { says, .. } => writeln!(err, "{RED}not reachable{RED:#}: {says}")?,
+            Self::Unusable(says) => writeln!(err, "{RED}{}{RED:#}: {says}", t!(common.error))?,
+            Self::Unreachable(says) | Self::Away { says, .. } => {
+                writeln!(err, "{RED}{}{RED:#}: {says}", t!(connection.not_reachable))?
+            }
             Self::Refused(problem) => problem.tell(err)?,
         }
         Ok(self.status())
@@ -135,7 +137,7 @@ impl Problem {
     /// When it cannot be written.
     pub fn tell(&self, err: &mut dyn Write) -> io::Result<()> {
         let says = if self.detail.is_empty() { &self.title } else { &self.detail };
-        writeln!(err, "{RED}refused{RED:#}: {says}")?;
+        writeln!(err, "{RED}{}{RED:#}: {says}", t!(connection.refused))?;
         for Violation { code, message, policy } in &self.violations {
             // Many messages begin with the policy themselves.
             let policy = policy.as_deref().filter(|policy| !message.starts_with(policy));
@@ -149,14 +151,13 @@ impl Problem {
             writeln!(err, "  {BOLD}{name}{BOLD:#}: {}", reasons.join("; "))?;
         }
         if let Some(confirm) = &self.confirm {
-            writeln!(err, "  {DIM}to continue anyway, add --confirm {confirm}{DIM:#}")?;
+            writeln!(err, "  {DIM}{}{DIM:#}", t!(connection.confirm_hint, digest = confirm))?;
         }
         if self.violations.iter().any(|violation| violation.code == "unknown-trigger") {
-            writeln!(err, "  {DIM}to say who started the job, add --triggered-by EMAIL{DIM:#}")?;
+            writeln!(err, "  {DIM}{}{DIM:#}", t!(connection.triggered_by_hint))?;
         }
         if self.code() == "unauthenticated" {
-            let why = "the token is wrong or revoked, its owner is deactivated, or your session has ended";
-            writeln!(err, "  {DIM}{why}. Run `countersign login`{DIM:#}")?;
+            writeln!(err, "  {DIM}{}{DIM:#}", t!(connection.login_hint))?;
         }
         Ok(())
     }

@@ -100,7 +100,7 @@ fn from_github(IdTokens { url, token }: &IdTokens, audience: &str) -> Result<Str
         value: String,
     }
     let away = |why: String| {
-        let says = format!("GitHub Actions didn't give an ID token: {why}");
+        let says = t!(connection.no_id_token, error = why);
         Failure::Away { says, status: None, after: None }
     };
     let agent = connections(url, None)?;

@@ -280,7 +280,7 @@ pub fn given<'a, const N: usize>(
 
 /// Connections to an address, which trust the certificates of a file or those that everyone does.
 fn connections(url: &str, ca_file: Option<&Path>) -> Result<Agent, Failure> {
-    let bad = || Failure::Unusable(format!("`{url}` isn't a URL such as https://countersign.example.com"));
+    let bad = || Failure::Unusable(t!(connection.bad_url, url));
     let uri: Uri = url.parse().map_err(|_| bad())?;
     let host = uri.host().filter(|_| matches!(uri.scheme_str(), Some("http" | "https"))).ok_or_else(bad)?;
     let mut config = Agent::config_builder()

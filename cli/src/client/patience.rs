@@ -78,7 +78,7 @@ impl Patience {
                 self.set_trouble(None);
                 return Err(failure);
             }
-            self.set_trouble(Some(format!("{}, trying again for {}", says(&failure), span(left))));
+            self.set_trouble(Some(t!(connection.trying_again, problem = says(&failure), duration = span(left))));
             self.sleep(wait);
             pause = (pause * 2).min(LONGEST);
         }
@@ -115,7 +115,7 @@ impl Patience {
 }
 
 fn says(failure: &Failure) -> &'static str {
-    if failure.asked_too_often() { "too many requests" } else { "can't reach the server" }
+    if failure.asked_too_often() { t!(connection.too_many_requests) } else { t!(connection.server_away) }
 }
 
 #[cfg(test)]

@@ -7,32 +7,32 @@ use std::path::PathBuf;
 
 /// Where the server is.
 #[derive(clap::Args)]
-#[command(next_help_heading = "Server")]
+#[command(next_help_heading = t!(help.server_heading))]
 pub struct Place {
-    /// The server's URL. Defaults to the one that you logged in to
+    #[arg(help = t!(help.server_url))]
     #[arg(long, env = "COUNTERSIGN_URL", value_name = "URL")]
     url: Option<String>,
-    /// Trust these certificates (PEM), and no others
+    #[arg(help = t!(help.server_ca_file))]
     #[arg(long, env = "COUNTERSIGN_CA_FILE", value_name = "FILE")]
     pub ca_file: Option<PathBuf>,
 }
 
 /// Which server, and on whose behalf.
 #[derive(clap::Args)]
-#[command(next_help_heading = "Server")]
+#[command(next_help_heading = t!(help.server_heading))]
 pub struct Server {
     #[command(flatten)]
     pub place: Place,
-    /// An API token with the scopes that the command needs. Defaults to what `login` saved
+    #[arg(help = t!(help.server_token))]
     #[arg(long, env = "COUNTERSIGN_TOKEN", hide_env_values = true, value_name = "TOKEN")]
     token: Option<String>,
-    /// The ID token of a GitLab job, in place of an API token. It works for one command
+    #[arg(help = t!(help.server_id_token))]
     #[arg(long, env = "COUNTERSIGN_ID_TOKEN", hide_env_values = true, value_name = "TOKEN")]
     id_token: Option<String>,
-    /// Your organization, for a job without an API token. Needed only if several on the server trust the job
+    #[arg(help = t!(help.server_organization))]
     #[arg(long, env = "COUNTERSIGN_ORGANIZATION", value_name = "SLUG")]
     organization: Option<String>,
-    /// The service account for a job without an API token. Needed only if several trust the job
+    #[arg(help = t!(help.server_service_account))]
     #[arg(long, env = "COUNTERSIGN_SERVICE_ACCOUNT", value_name = "NAME")]
     service_account: Option<String>,
 }
@@ -58,7 +58,7 @@ impl Place {
             return Ok(url.trim_end_matches('/').to_owned());
         }
         let kept = Credentials::load()?.only_server();
-        let ask = "no server given. Use --url or COUNTERSIGN_URL, or log in with `countersign login --url URL`";
+        let ask = t!(connection.no_server);
         kept.ok_or_else(|| Failure::Unusable(ask.to_owned()))
     }
 }
@@ -80,7 +80,7 @@ impl Server {
         if let Some(id_token) = given(self.id_token.as_deref()) {
             return Ok(Credential::Job(Job::with(id_token, wanted)));
         }
-        let ask = "you aren't logged in. Run `countersign login`, or use --token or COUNTERSIGN_TOKEN";
+        let ask = t!(login.not_logged_in);
         let Kept { token, session } = Credentials::load()?.of(url);
         let kept = token.map(Credential::Token).or(session.map(|session| Credential::Session(session.cookie)));
         let job = || Job::at_github(wanted).map(Credential::Job);
@@ -94,7 +94,7 @@ impl Server {
 /// # Errors
 /// Nobody is signed in.
 pub fn person(url: &str) -> Result<Credential, Failure> {
-    let ask = "API tokens can't do this. Log in with `countersign login --email EMAIL`";
+    let ask = t!(login.needs_person);
     let session = Credentials::load()?.of(url).session;
     session.map(|session| Credential::Session(session.cookie)).ok_or_else(|| Failure::Unusable(ask.to_owned()))
 }

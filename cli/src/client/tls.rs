@@ -17,7 +17,7 @@ pub fn trusting(file: &Path) -> Result<TlsConfig, Failure> {
     };
     let certificates: Vec<Certificate<'static>> = parse_pem(&pem).filter_map(certificate).collect();
     if certificates.is_empty() {
-        return Err(Failure::Unusable(format!("{name}: contains no PEM certificate")));
+        return Err(Failure::Unusable(t!(connection.no_certificate, file = name)));
     }
     Ok(TlsConfig::builder().root_certs(RootCerts::new_with_certs(&certificates)).build())
 }

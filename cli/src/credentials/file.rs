@@ -32,7 +32,7 @@ pub fn load(path: &Path) -> Result<Credentials, Failure> {
     };
     let mode = path.metadata().map_err(|error| unusable(error.to_string()))?.permissions().mode();
     if mode & 0o077 != 0 {
-        return Err(unusable("others can read it. Run `chmod 600` on it, and create new tokens".to_owned()));
+        return Err(unusable(t!(login.file_not_private).to_owned()));
     }
     serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|error| unusable(error.to_string()))
 }

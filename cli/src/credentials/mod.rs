@@ -46,7 +46,7 @@ impl Credentials {
     /// # Errors
     /// No folder to keep it in, or one that cannot be written.
     pub fn save(&self) -> Result<(), Failure> {
-        let nowhere = || Failure::Unusable("can't save credentials: set HOME or XDG_CONFIG_HOME".to_owned());
+        let nowhere = || Failure::Unusable(t!(login.nowhere_to_save).to_owned());
         file::save(&file::path().ok_or_else(nowhere)?, self)
     }
 

@@ -23,5 +23,5 @@ pub(super) fn asks_for_code(refused: &Failure) -> bool {
 }
 
 pub(super) fn code() -> Result<String, Failure> {
-    secret::read("Code from your authenticator app")
+    secret::read(t!(login.code_prompt))
 }

@@ -13,7 +13,7 @@ pub fn read(what: &str) -> Result<String, Failure> {
     let typed = typed.map_err(|error| Failure::Unusable(format!("{what}: {error}")))?;
     let secret = without_frame(&typed);
     if secret.is_empty() {
-        Err(Failure::Unusable(format!("{what}: nothing was entered")))
+        Err(Failure::Unusable(t!(login.nothing_entered, prompt = what)))
     } else {
         Ok(secret.to_owned())
     }

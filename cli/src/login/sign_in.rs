@@ -11,42 +11,17 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::io;
 
-const HELP: &str = "\
-Without --email, it asks for an API token. Tokens are for pipelines: they open and claim requests, but can't review.
-
-With --email, it asks for your password and saves a session, so that you can review requests and use break-glass.
-The session ends after 12 hours without use, and after 7 days. If you have a second factor, it also asks for a code
-from your authenticator app, or a recovery code.
-
-You can save a token and a session for the same server. Commands then use the token where they can, and `inbox`
-uses the session.
-
-Type the secret on the terminal, or pass it on standard input, with the code on the next line. It's saved in
-$XDG_CONFIG_HOME/countersign/credentials.json (or ~/.config/…), which only you can read. --token and
-COUNTERSIGN_TOKEN override a saved token.
-
-Examples:
-  countersign login --url https://countersign.example.com
-  countersign login --url https://countersign.example.com --email ana@example.com
-  pass show countersign | countersign login --url https://countersign.example.com
-
-Exit status:
-  0   you are logged in
-  2   nothing was entered, or it can't be saved
-  13  the token, the password or the code is wrong
-  14  the server can't be reached";
-
 /// The arguments of `login`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.login_notes))]
 pub struct Args {
-    /// Log in with this email address and your password
+    #[arg(help = t!(help.login_email))]
     #[arg(long, value_name = "EMAIL")]
     email: Option<String>,
-    /// The organization to open, by slug or id. Defaults to the first by name
+    #[arg(help = t!(help.login_organization))]
     #[arg(long, requires = "email", value_name = "ORGANIZATION")]
     organization: Option<String>,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -77,16 +52,16 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
         Ok((_, me)) if args.output == Output::Json => json(streams.out, &me)?,
         Ok((url, me)) => {
             let (name, organization) = (harmless(&me.member.name), harmless(&me.organization.name));
-            let through = me.scopes.map(|scopes| format!(", with a token for {}", scopes.join(", ")));
+            let through = me.scopes.map(|scopes| t!(login.with_token, scopes = scopes.join(", ")));
             let through = through.unwrap_or_default();
-            writeln!(streams.out, "Logged in to {url} as {BOLD}{name}{BOLD:#} of {organization}{through}.")?;
+            writeln!(streams.out, "{}", t!(login.logged_in, url, BOLD, name, organization, with_token = through))?;
         }
     }
     Ok(exit::DONE)
 }
 
 fn by_token(client: Client) -> Result<(String, Me), Failure> {
-    let token = secret::read("API token")?;
+    let token = secret::read(t!(login.token_prompt))?;
     let client = client.with_token(&token);
     let me = client.get("/session", &[])?;
     let mut credentials = Credentials::load()?;
@@ -96,7 +71,7 @@ fn by_token(client: Client) -> Result<(String, Me), Failure> {
 }
 
 fn in_person(args: &Args, email: &str, client: Client) -> Result<(String, Me), Failure> {
-    let password = secret::read("Password")?;
+    let password = secret::read(t!(login.password_prompt))?;
     let mut body = json!({ "email": email, "password": password });
     if let Some(organization) = &args.organization {
         body["organization"] = organization.as_str().into();
@@ -108,7 +83,7 @@ fn in_person(args: &Args, email: &str, client: Client) -> Result<(String, Me), F
         }
         signed_in => signed_in?,
     };
-    let none = || Failure::Unreachable("the server didn't start a session".to_owned());
+    let none = || Failure::Unreachable(t!(login.no_session).to_owned());
     let session = Session { cookie: cookie.ok_or_else(none)?, email: email.to_owned() };
     let mut credentials = Credentials::load()?;
     credentials.change(client.url(), |kept| kept.session = Some(session));

@@ -7,21 +7,11 @@ use crate::{Streams, exit, value_or_status};
 use serde_json::json;
 use std::io;
 
-const HELP: &str = "\
-This also ends your session on the server. An API token stays valid until you revoke it there.
-
-Example:
-  countersign logout --url https://countersign.example.com
-
-Exit status:
-  0   no credentials are saved for the server
-  2   the credentials can't be read or written";
-
 /// The arguments of `logout`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.logout_notes))]
 pub struct Args {
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -47,12 +37,12 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     };
     match (args.output, anything) {
         (Output::Json, signed_in) => json(streams.out, &json!({ "url": url, "wasSignedIn": signed_in }))?,
-        (Output::Human, true) => writeln!(streams.out, "Logged out of {url}.")?,
-        (Output::Human, false) => writeln!(streams.out, "You weren't logged in to {url}.")?,
+        (Output::Human, true) => writeln!(streams.out, "{}", t!(login.logged_out, url))?,
+        (Output::Human, false) => writeln!(streams.out, "{}", t!(login.was_not_logged_in, url))?,
     }
     if let Err(failure) = session {
         failure.tell(streams.err)?;
-        writeln!(streams.err, "{DIM}Your session on the server is still open. It expires by itself.{DIM:#}")?;
+        writeln!(streams.err, "{DIM}{}{DIM:#}", t!(login.session_still_open))?;
     }
     Ok(exit::DONE)
 }

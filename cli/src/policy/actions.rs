@@ -6,28 +6,14 @@ use crate::{Streams, exit, value_or_status};
 use governance::wire::actions::ActionView;
 use std::io::{self, Write};
 
-const HELP: &str = "\
-Built-in actions first, then your organization's own. Use the first column with --action and in policy files.
-
-The token needs the scope requests.read or policies.manage.
-
-Example:
-  countersign policy actions --output json | jq -r '.[] | select(.builtIn | not).key'
-
-Exit status:
-  0   listed
-  2   you aren't logged in, and there is no token
-  13  the server refused
-  14  the server can't be reached";
-
 /// The arguments of `policy actions`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.policy_actions_notes))]
 pub struct Args {
-    /// Show archived actions instead
+    #[arg(help = t!(help.policy_actions_archived))]
     #[arg(long)]
     archived: bool,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -47,7 +33,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     actions.retain(|action| action.archived == args.archived);
     match args.output {
         Output::Json => json(streams.out, &actions)?,
-        Output::Human if actions.is_empty() => writeln!(streams.out, "No actions.")?,
+        Output::Human if actions.is_empty() => writeln!(streams.out, "{}", t!(policies.no_actions))?,
         Output::Human => tell(&actions, streams.out)?,
     }
     Ok(exit::DONE)
@@ -58,7 +44,11 @@ fn tell(actions: &[ActionView], out: &mut dyn Write) -> io::Result<()> {
     for ActionView { key, name, risk, targets, .. } in actions {
         let key = format!("{:widest$}", key.key());
         let targets = targets.iter().map(|target| target.word()).collect::<Vec<_>>().join(", ");
-        writeln!(out, "{BOLD}{key}{BOLD:#}  {name} {DIM}({} risk, {targets}){DIM:#}", risk.word())?;
+        writeln!(
+            out,
+            "{BOLD}{key}{BOLD:#}  {name} {DIM}{}{DIM:#}",
+            t!(policies.action_details, risk = risk.word(), targets)
+        )?;
     }
     Ok(())
 }

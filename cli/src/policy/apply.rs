@@ -11,45 +11,26 @@ use governance::wire::policies::Gated;
 use serde::Serialize;
 use std::io;
 
-const HELP: &str = "\
-Shows the changes as `plan` does, then makes all of them or none. If a change needs approval, it opens one
-request for all changes and prints its link. They take effect when it's approved.
-
-If some policies aren't in the files, add --prune to archive them. Without it, nothing is changed. The same
-goes for your own actions, if the files have a list of `actions`.
-
-The token needs the scope policies.manage.
-
-Example:
-  countersign policy apply policies.yaml --reason 'Two pairs of eyes for production'
-
-Exit status:
-  0   your organization matches the files
-  2   a file can't be read. Each error names its line and field
-  13  the server refused
-  14  the server can't be reached
-  20  the changes are waiting for approval";
-
 /// The arguments of `policy apply`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.policy_apply_notes))]
 pub struct Args {
-    /// Policy files (YAML or JSON) that together hold all policies. `-` reads standard input
+    #[arg(help = t!(help.policy_files))]
     #[arg(required = true, value_name = "FILE")]
     files: Vec<String>,
-    /// Why, shown to approvers
+    #[arg(help = t!(help.reason))]
     #[arg(long, default_value = "", hide_default_value = true, allow_hyphen_values = true, value_name = "TEXT")]
     reason: String,
-    /// Archive policies and actions that aren't in the files
+    #[arg(help = t!(help.policy_apply_prune))]
     #[arg(long)]
     prune: bool,
-    /// The `base` of a plan that you reviewed. If policies have changed since, nothing is applied
+    #[arg(help = t!(help.policy_apply_base))]
     #[arg(long, value_name = "DIGEST")]
     base: Option<Digest>,
-    /// Continue after a warning that no one could undo a policy. Use the value from the warning
+    #[arg(help = t!(help.policy_apply_confirm))]
     #[arg(long, value_name = "DIGEST")]
     confirm: Option<Digest>,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -97,11 +78,15 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match (args.output, waits) {
         (Output::Json, waits) => json(streams.out, &Applied { plan, gated, url: waits.map(|(url, _)| url) })?,
         (Output::Human, Some((url, number))) => {
-            writeln!(streams.out, "{YELLOW}Request #{number} is waiting for approval{YELLOW:#}: {BOLD}{url}{BOLD:#}")?;
-            writeln!(streams.out, "{DIM}Nothing has changed yet. The changes take effect when it's approved.{DIM:#}")?;
+            writeln!(
+                streams.out,
+                "{YELLOW}{}{YELLOW:#}: {BOLD}{url}{BOLD:#}",
+                t!(common.waiting_for_approval, number)
+            )?;
+            writeln!(streams.out, "{DIM}{}{DIM:#}", t!(policies.pending))?;
         }
         (Output::Human, None) if plan.changes.is_empty() => {}
-        (Output::Human, None) => writeln!(streams.out, "{GREEN}Applied.{GREEN:#}")?,
+        (Output::Human, None) => writeln!(streams.out, "{GREEN}{}{GREEN:#}", t!(policies.applied))?,
     }
     Ok(status)
 }

@@ -6,27 +6,11 @@ use crate::{Streams, exit, value_or_status};
 use governance::policy_file::PolicyFile;
 use std::io;
 
-const HELP: &str = "\
-The file names members by email address, and teams, org roles, projects, environments and clusters by name. Its
-order is stable, and default values are left out. Countersign doesn't store comments. To keep yours, edit your own
-file and compare it with `policy plan`. Your own actions are in it if you have any.
-
-The token needs the scope requests.read or policies.manage.
-
-Example:
-  countersign policy export > policies.yaml
-
-Exit status:
-  0   exported
-  2   you aren't logged in, and there is no token
-  13  the server refused
-  14  the server can't be reached";
-
 /// The arguments of `policy export`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.policy_export_notes))]
 pub struct Args {
-    /// Output format: YAML for people, or JSON
+    #[arg(help = t!(help.policy_export_output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]

@@ -21,17 +21,17 @@ pub struct Args {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Run policy test files, offline.
+    #[command(about = t!(help.policy_test_about))]
     Test(test::Args),
-    /// List policies.
+    #[command(about = t!(help.policy_list_about))]
     List(list::Args),
-    /// List the actions that policies can protect.
+    #[command(about = t!(help.policy_actions_about))]
     Actions(actions::Args),
-    /// Export all policies and bindings as a file.
+    #[command(about = t!(help.policy_export_about))]
     Export(export::Args),
-    /// Preview what `apply` would change.
+    #[command(about = t!(help.policy_plan_about))]
     Plan(plan::Args),
-    /// Make policies and bindings match your files.
+    #[command(about = t!(help.policy_apply_about))]
     Apply(apply::Args),
 }
 
@@ -70,10 +70,10 @@ fn text(bytes: Vec<u8>) -> io::Result<String> {
         [0xfe, 0xff, pairs @ ..] => String::from_utf16(&units(pairs, u16::from_be_bytes)).ok(),
         _ => String::from_utf8(bytes).ok(),
     };
-    text.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "isn't UTF-8 text. Save it again as UTF-8"))
+    text.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, t!(common.not_utf8)))
 }
 
 /// How a file is called.
 fn name(file: &str) -> String {
-    if file == "-" { "standard input".to_owned() } else { file.to_owned() }
+    if file == "-" { t!(common.standard_input).to_owned() } else { file.to_owned() }
 }

@@ -11,36 +11,17 @@ use crate::{Streams, exit};
 use governance::policy_file::Plan;
 use std::io;
 
-const HELP: &str = "\
-Policy files hold all policies and bindings of the organization. Policies are matched by name: `apply` creates or
-updates those in the files, and archives all others if you add --prune. A plan changes nothing.
-
-With a list of `actions`, the files also define your organization's own actions. Without it, these stay as they are.
-
-The token needs the scope policies.manage.
-
-Example:
-  countersign policy export > policies.yaml
-  countersign policy plan policies.yaml
-
-Exit status:
-  0   planned, with or without changes
-  2   a file can't be read. Each error names its line and field
-  3   something would change, with --exit-code
-  13  the server refused, such as for an unknown team
-  14  the server can't be reached";
-
 /// The arguments of `policy plan`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.policy_plan_notes))]
 pub struct Args {
-    /// Policy files (YAML or JSON) that together hold all policies. `-` reads standard input
+    #[arg(help = t!(help.policy_files))]
     #[arg(required = true, value_name = "FILE")]
     files: Vec<String>,
-    /// End with 3 if something would change
+    #[arg(help = t!(help.policy_plan_exit_code))]
     #[arg(long)]
     exit_code: bool,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]

@@ -38,7 +38,7 @@ impl Sources {
                 Ok(text) => text,
                 Err(error) => {
                     readable = false;
-                    writeln!(err, "{RED}error{RED:#}: {BOLD}{name}{BOLD:#}: {error}")?;
+                    writeln!(err, "{RED}{}{RED:#}: {BOLD}{name}{BOLD:#}: {error}", t!(common.error))?;
                     continue;
                 }
             };
@@ -90,7 +90,9 @@ impl Sources {
                     let error = FieldError { field, message: error.message.clone() };
                     tell(ERROR, &source.name, &yaml::Problem::of_field(&source.text, &error), err)?;
                 }
-                None => writeln!(err, "{RED}error{RED:#}: {BOLD}{}{BOLD:#}: {}", error.field, error.message)?,
+                None => {
+                    writeln!(err, "{RED}{}{RED:#}: {BOLD}{}{BOLD:#}: {}", t!(common.error), error.field, error.message)?
+                }
             }
         }
         Ok(())
@@ -114,8 +116,8 @@ impl Sources {
 /// A word with its colour.
 type Kind = (Style, &'static str);
 
-const ERROR: Kind = (RED, "error");
-const WARNING: Kind = (YELLOW, "warning");
+const ERROR: Kind = (RED, t!(common.error));
+const WARNING: Kind = (YELLOW, t!(common.warning));
 
 fn tell((style, kind): Kind, name: &str, problem: &yaml::Problem, err: &mut dyn Write) -> io::Result<()> {
     let yaml::Problem { line, column, field, message, .. } = problem;

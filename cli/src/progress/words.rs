@@ -1,6 +1,6 @@
 //! Where a request stands, in a few words.
 
-use crate::output::{behind, count, harmless, listed, span};
+use crate::output::{behind, harmless, listed, span};
 use governance::execution::ExecutionState;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutionView;
@@ -23,7 +23,7 @@ pub fn standing(request: &RequestView, now: Option<Timestamp>) -> String {
     let approved = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
     let approved: Vec<String> = approved.map(|review| harmless(&review.who())).collect();
     if !approved.is_empty() {
-        parts.push(format!("approved by {}", listed(&approved)));
+        parts.push(t!(requests.approved_by, approvers = listed(&approved)));
     }
     parts.extend(missing(request));
     parts.extend(blocked(request));
@@ -39,10 +39,10 @@ fn missing(request: &RequestView) -> Vec<String> {
         match policy.infeasible.first() {
             Some(reason) => {
                 // Said already.
-                let reason = reason.strip_suffix(", but no one can approve").unwrap_or(reason);
-                format!("no one can approve this: {reason} ({name})")
+                let reason = reason.strip_suffix(t!(requests.unsatisfiable_suffix)).unwrap_or(reason);
+                t!(requests.unsatisfiable, reason, policy = name)
             }
-            None => format!("needs {} ({name})", listed(&policy.missing)),
+            None => t!(requests.needs, approvals = listed(&policy.missing), policy = name),
         }
     })
     .collect()
@@ -50,14 +50,14 @@ fn missing(request: &RequestView) -> Vec<String> {
 
 fn left(request: &RequestView, now: Option<Timestamp>) -> Option<String> {
     let left = (request.expires_at? - now?).to_std().unwrap_or_default();
-    Some(format!("{} left", span(left)))
+    Some(t!(requests.time_left, duration = span(left)))
 }
 
 /// What is worth a line between two looks.
 pub fn changes(before: &RequestView, after: &RequestView) -> Vec<Change> {
     let new = after.reviews.iter().filter(|review| !before.reviews.contains(review)).map(reviewed);
     let retracted = before.reviews.iter().filter(|review| after.reviews.iter().all(|other| other.by != review.by));
-    let retracted = retracted.map(|review| format!("{} withdrew the approval", harmless(&review.by.name)));
+    let retracted = retracted.map(|review| t!(requests.withdrew, name = harmless(&review.by.name)));
     let newer = superseded(after).filter(|_| before.superseded_by != after.superseded_by);
     let mut changes: Vec<Change> = new.chain(retracted).chain(newer).map(Change::Said).collect();
     if after.state == StateName::Pending && missing(before) != missing(after) {
@@ -68,27 +68,24 @@ pub fn changes(before: &RequestView, after: &RequestView) -> Vec<Change> {
 
 /// That a newer request asks for the same, where one does.
 pub fn superseded(request: &RequestView) -> Option<String> {
-    request.superseded_by.as_ref().map(|newer| format!("a newer request replaces this one: #{}", newer.number))
+    request.superseded_by.as_ref().map(|newer| t!(requests.superseded, number = newer.number))
 }
 
 /// That the requester's break-glass session doesn't cover the token in use, and what to do, where that is so.
 pub fn not_covered(request: &RequestView) -> Option<&'static str> {
-    request.token_not_covered_by.map(|_| {
-        "Your break-glass session doesn't cover this token. To skip approval, log in with \
-         `countersign login --email EMAIL` and run this again without the token."
-    })
+    request.token_not_covered_by.map(|_| t!(requests.token_not_covered))
 }
 
 fn reviewed(review: &ReviewView) -> String {
     let verdict = match review.verdict {
-        Verdict::Approve => "approved",
-        Verdict::Reject => "rejected",
+        Verdict::Approve => t!(requests.approved),
+        Verdict::Reject => t!(requests.rejected),
     };
     format!("{} {verdict}{}", harmless(&review.who()), quoted(&review.comment))
 }
 
 fn cancelled(cancellation: &CancellationView) -> String {
-    format!("{} cancelled it{}", harmless(&cancellation.by.name), quoted(&cancellation.comment))
+    t!(requests.cancelled_by, name = harmless(&cancellation.by.name), comment = quoted(&cancellation.comment))
 }
 
 /// A comment behind a colon; empty where there is none.
@@ -108,34 +105,30 @@ pub fn ending(request: &RequestView) -> String {
     let number = request.number;
     let rejected = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
     if let Some(why) = blocked(request) {
-        return format!("#{number} is approved, but can't run now: {why}");
+        return t!(requests.is_blocked, number, reason = why);
     }
     match (request.state, rejected) {
-        (StateName::Rejected, Some(review)) => format!("#{number} was rejected: {}", reviewed(review)),
-        (StateName::Approved, _) if request.bypass.is_some() => {
-            format!("#{number} needs no approval: break-glass is active")
-        }
-        (StateName::Approved, _) if request.policies.is_empty() => format!("#{number} needs no approval"),
+        (StateName::Rejected, Some(review)) => t!(requests.was_rejected, number, review = reviewed(review)),
+        (StateName::Approved, _) if request.bypass.is_some() => t!(requests.is_bypassed, number),
+        (StateName::Approved, _) if request.policies.is_empty() => t!(requests.needs_no_approval, number),
         (StateName::Approved, _) => match &request.executor {
-            Some(executor) => {
-                format!("#{number} is approved, and the executor of {} runs it", harmless(&executor.of))
-            }
-            None => format!("#{number} is approved"),
+            Some(executor) => t!(requests.is_approved_for_executor, number, owner = harmless(&executor.of)),
+            None => t!(requests.is_approved, number),
         },
         (StateName::Executing, _) => match &request.executor {
-            Some(executor) => format!("#{number} was sent to the executor of {}", harmless(&executor.of)),
-            None => format!("#{number} was claimed and is running"),
+            Some(executor) => t!(requests.was_sent, number, owner = harmless(&executor.of)),
+            None => t!(requests.is_running, number),
         },
-        (StateName::Succeeded, _) => format!("#{number} succeeded{}", detail(request)),
+        (StateName::Succeeded, _) => t!(requests.succeeded, number, detail = detail(request)),
         // Whether anything was carried out before is not known where an executor refused it, or was given up on.
-        (StateName::Failed, _) => format!("#{number} failed{}", detail(request)),
+        (StateName::Failed, _) => t!(requests.failed, number, detail = detail(request)),
         (StateName::Cancelled, _) => {
             let who = request.cancellation.as_ref().map_or_else(String::new, |who| format!(": {}", cancelled(who)));
-            format!("#{number} was cancelled{who}")
+            t!(requests.was_cancelled, number, detail = who)
         }
-        (StateName::Expired, _) => format!("#{number} expired"),
-        (StateName::Pending, _) => format!("#{number} is waiting for approval"),
-        (state, _) => format!("#{number} is {}", state.word()),
+        (StateName::Expired, _) => t!(requests.expired, number),
+        (StateName::Pending, _) => t!(requests.is_pending, number),
+        (state, _) => t!(requests.is_in_state, number, state = state.word()),
     }
 }
 
@@ -143,11 +136,11 @@ pub fn ending(request: &RequestView) -> String {
 pub fn overdue(request: &RequestView, waited: Duration) -> String {
     let (number, waited) = (request.number, humantime::format_duration(waited));
     match request.state {
-        StateName::Pending => format!("#{number} is still waiting for approval after {waited}"),
+        StateName::Pending => t!(requests.still_pending, number, duration = waited),
         StateName::Approved if !request.blocked_by.is_empty() => {
-            format!("#{number} still can't run after {waited}: {}", blocked(request).unwrap_or_default())
+            t!(requests.still_blocked, number, duration = waited, reason = blocked(request).unwrap_or_default())
         }
-        _ => format!("#{number} still has no result after {waited}"),
+        _ => t!(requests.still_no_result, number, duration = waited),
     }
 }
 
@@ -163,18 +156,17 @@ pub fn reported(request: &RequestView) -> Option<String> {
     match (request.state, execution.state) {
         (StateName::Executing, ExecutionState::Sent) => {
             let why = execution.last_error.as_deref()?;
-            let (why, attempts) = (harmless(why), count(execution.attempts as usize, "attempt"));
-            Some(format!("the executor of {of} hasn't accepted it after {attempts}: {why}"))
+            Some(t!(requests.executor_not_accepted, owner = of, count = execution.attempts, error = harmless(why)))
         }
-        (StateName::Executing, ExecutionState::Acknowledged) => Some(format!("the executor of {of} accepted it")),
+        (StateName::Executing, ExecutionState::Acknowledged) => Some(t!(requests.executor_accepted, owner = of)),
         (StateName::Executing, ExecutionState::Running) => {
-            Some(format!("the executor of {of} is running it{}", behind(&execution.detail)))
+            Some(t!(requests.executor_running, owner = of, detail = behind(&execution.detail)))
         }
         (StateName::Approved, ExecutionState::Failed) => {
             let why = execution.last_error.as_deref().unwrap_or_default();
             let why = harmless(why.strip_prefix(ExecutionView::NOT_CLAIMED).unwrap_or(why));
             let why = if why.is_empty() { why } else { format!(": {why}") };
-            Some(format!("not sent to the executor of {of}{why}. Retry on the request's page"))
+            Some(t!(requests.executor_not_sent, owner = of, detail = why))
         }
         _ => None,
     }

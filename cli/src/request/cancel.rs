@@ -8,28 +8,14 @@ use crate::{Streams, exit, value_or_status};
 use governance::wire::requests::{CommentBody, RequestView};
 use std::io;
 
-const HELP: &str = "\
-You can cancel your own pending and approved requests, or any request with the permission requests.manage.
-
-The token needs the scope requests.claim, and requests.read to find it by its number.
-
-Example:
-  countersign request cancel 42 --comment 'Superseded by a fix'
-
-Exit status:
-  0   cancelled
-  2   there is no request with this number, or no token
-  13  the server refused, such as for a request that has run
-  14  the server can't be reached";
-
 /// The arguments of `request cancel`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.request_cancel_notes))]
 pub struct Args {
-    /// The request's number, id or link
+    #[arg(help = t!(help.request))]
     #[arg(value_name = "REQUEST")]
     request: Named,
-    /// Why, shown to approvers
+    #[arg(help = t!(help.reason))]
     #[arg(
         long,
         visible_alias = "reason",
@@ -39,7 +25,7 @@ pub struct Args {
         value_name = "TEXT"
     )]
     comment: String,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]

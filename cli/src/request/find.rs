@@ -21,7 +21,7 @@ impl FromStr for Named {
             return Ok(Self::Number(number));
         }
         let last = text.rsplit('/').next().unwrap_or(text);
-        last.parse().map(Self::Id).map_err(|_| "isn't the number, id or link of a request")
+        last.parse().map(Self::Id).map_err(|_| t!(requests.bad_reference))
     }
 }
 
@@ -36,7 +36,7 @@ pub fn find(client: &Client, named: Named) -> Result<RequestId, Failure> {
     };
     let page: Page<RequestView> = client.get("/requests", &[("number", &number.to_string())])?;
     let found = page.items.first().map(|request| request.id);
-    found.ok_or_else(|| Failure::Unusable(format!("request #{number} not found")))
+    found.ok_or_else(|| Failure::Unusable(t!(requests.not_found, number)))
 }
 
 #[cfg(test)]

@@ -20,32 +20,45 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
         writeln!(out, "  {}", harmless(reason))?;
     }
     let through = match opened_by {
-        Some(owner) => format!(" with an API token of {}", harmless(&owner.name)),
-        None if *via_token => " with an API token".to_owned(),
+        Some(owner) => t!(requests.with_token_of, owner = harmless(&owner.name)),
+        None if *via_token => t!(requests.with_token).to_owned(),
         None => String::new(),
     };
     let at = request.created_at.format("%Y-%m-%d %H:%M UTC");
-    writeln!(out, "  {DIM}requested by {}{through} on {at}{DIM:#}", harmless(&requester.name))?;
+    writeln!(
+        out,
+        "  {DIM}{}{DIM:#}",
+        t!(requests.requested_by, requester = harmless(&requester.name), with_token = through, when = at)
+    )?;
     if let (Some(until), Some(now)) = (request.expires_at, now) {
-        let what = if request.state == StateName::Pending { "to decide" } else { "to claim" };
-        writeln!(out, "  {DIM}{} left {what}{DIM:#}", span((until - now).to_std().unwrap_or_default()))?;
+        let duration = span((until - now).to_std().unwrap_or_default());
+        let left = if request.state == StateName::Pending {
+            t!(requests.left_to_decide, duration)
+        } else {
+            t!(requests.left_to_claim, duration)
+        };
+        writeln!(out, "  {DIM}{left}{DIM:#}")?;
     }
     if let Some(media_type) = &payload.media_type {
-        writeln!(out, "  {DIM}payload {} {}{DIM:#}", harmless(media_type), payload.digest)?;
+        writeln!(
+            out,
+            "  {DIM}{}{DIM:#}",
+            t!(requests.payload, media_type = harmless(media_type), digest = payload.digest)
+        )?;
     }
     request.policies.iter().try_for_each(|policy| print_policy(policy, out))?;
     request.reviews.iter().try_for_each(|review| print_review(review, out))?;
     if let Some(finish) = &request.finish {
-        writeln!(out, "  can be approved by {}", harmless(&finish.says))?;
+        writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = harmless(&finish.says)))?;
     }
     if let Some(says) = not_covered(request) {
         writeln!(out, "  {YELLOW}{says}{YELLOW:#}")?;
     }
     if let Some(newer) = &request.superseded_by {
-        writeln!(out, "  {YELLOW}a newer request replaces this one: #{}{YELLOW:#}", newer.number)?;
+        writeln!(out, "  {YELLOW}{}{YELLOW:#}", t!(requests.superseded, number = newer.number))?;
     }
     if let Some(why) = blocked(request) {
-        writeln!(out, "  {YELLOW}can't run now{YELLOW:#}: {why}")?;
+        writeln!(out, "  {YELLOW}{}{YELLOW:#}: {why}", t!(requests.cannot_run_now))?;
     }
     if let Some(executor) = &request.executor {
         execution(request, executor, now, out)?;
@@ -71,14 +84,14 @@ fn execution(
 ) -> io::Result<()> {
     let (of, host) = (harmless(&executor.of), harmless(&executor.host));
     let Some(execution) = &request.execution else {
-        return writeln!(out, "  runs on the executor of {of} at {host} once approved");
+        return writeln!(out, "  {}", t!(requests.executor_will_run, owner = of, host));
     };
     let Some(says) = reported(request) else {
-        return writeln!(out, "  executor of {of} at {host}: {}", execution.state.word());
+        return writeln!(out, "  {}", t!(requests.executor_state, owner = of, host, state = execution.state.word()));
     };
-    writeln!(out, "  executor of {of} at {host}")?;
+    writeln!(out, "  {}", t!(requests.executor, owner = of, host))?;
     let left = execution.next_attempt_at.zip(now).and_then(|(next, now)| (next - now).to_std().ok());
-    let next = left.map_or_else(String::new, |left| format!(". Next attempt in {}", span(left)));
+    let next = left.map_or_else(String::new, |left| t!(requests.next_attempt, duration = span(left)));
     writeln!(out, "  {says}{next}")
 }
 
@@ -97,12 +110,12 @@ pub fn print_summary(request: &RequestView, out: &mut dyn Write) -> io::Result<(
 fn heading(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
     let RequestView { number, action, target, state, risk, .. } = request;
     let (colour, word) = (colour(*state), state.word());
-    let stale = if request.stale { ", stale" } else { "" };
+    let stale = if request.stale { t!(requests.stale) } else { "" };
     let target = harmless(&target.name);
     writeln!(
         out,
-        "{BOLD}#{number} {action}{BOLD:#} to {target} {colour}{word}{colour:#} {DIM}({} risk{stale}){DIM:#}",
-        risk.word()
+        "{}",
+        t!(requests.heading, BOLD, number, action, target, colour, state = word, DIM, risk = risk.word(), stale)
     )
 }
 
@@ -110,20 +123,26 @@ fn print_policy(policy: &PolicyProgress, out: &mut dyn Write) -> io::Result<()> 
     let PolicyProgress { name, version, satisfied, missing, infeasible, uncounted, away, .. } = policy;
     let name = harmless(name);
     if *satisfied {
-        return writeln!(out, "  {GREEN}✓{GREEN:#} {name} {DIM}(version {version}){DIM:#}");
+        return writeln!(out, "  {GREEN}✓{GREEN:#} {name} {DIM}{}{DIM:#}", t!(requests.policy_satisfied, version));
     }
-    writeln!(out, "  {YELLOW}○{YELLOW:#} {name} {DIM}(version {version}){DIM:#} needs {}", listed(missing))?;
+    writeln!(out, "  {}", t!(requests.policy_needs, YELLOW, policy = name, DIM, version, approvals = listed(missing)))?;
     for approval in uncounted {
-        writeln!(out, "    {} approved, but {}", harmless(&approval.by.name), harmless(&approval.reason))?;
+        writeln!(
+            out,
+            "    {}",
+            t!(requests.approval_not_counted, name = harmless(&approval.by.name), reason = harmless(&approval.reason))
+        )?;
     }
     away.iter().try_for_each(|absence| writeln!(out, "    {DIM}{}{DIM:#}", harmless(&absence.says())))?;
-    infeasible.iter().try_for_each(|reason| writeln!(out, "    {RED}no one can approve this{RED:#}: {reason}"))
+    infeasible
+        .iter()
+        .try_for_each(|reason| writeln!(out, "    {RED}{}{RED:#}: {reason}", t!(common.no_one_can_approve)))
 }
 
 fn print_review(review: &ReviewView, out: &mut dyn Write) -> io::Result<()> {
     let (colour, verdict) = match review.verdict {
-        Verdict::Approve => (GREEN, "approved"),
-        Verdict::Reject => (RED, "rejected"),
+        Verdict::Approve => (GREEN, t!(requests.approved)),
+        Verdict::Reject => (RED, t!(requests.rejected)),
     };
     let comment = if review.comment.is_empty() { String::new() } else { format!(": {}", harmless(&review.comment)) };
     writeln!(out, "  {} {colour}{verdict}{colour:#}{comment}", harmless(&review.who()))

@@ -27,13 +27,13 @@ pub struct Args {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Open a request without waiting for approval.
+    #[command(about = t!(help.request_open_about))]
     Open(Box<open::Args>),
-    /// Show a request.
+    #[command(about = t!(help.request_show_about))]
     Show(show::Args),
-    /// Wait until a request is decided or has run.
+    #[command(about = t!(help.request_wait_about))]
     Wait(wait::Args),
-    /// Cancel a request.
+    #[command(about = t!(help.request_cancel_about))]
     Cancel(cancel::Args),
 }
 

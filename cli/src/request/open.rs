@@ -9,29 +9,14 @@ use governance::wire::requests::RequestView;
 use std::io;
 use std::time::Duration;
 
-const HELP: &str = "\
-The token needs the scope requests.open.
-
-Examples:
-  countersign request open --action release.deploy --project api --environment production \\
-    --reason 'Fix checkout' --payload release.yaml
-  id=$(countersign request open --action cluster.restart --cluster eu-1 --output json | jq -r .id)
-  countersign request wait \"$id\"
-
-Exit status:
-  0   the request is open, or already approved
-  2   an argument or the payload can't be used
-  13  the server refused. Every reason is printed
-  14  the server can't be reached, or not within --patience";
-
 /// The arguments of `request open`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.request_open_notes))]
 pub struct Args {
-    /// How long to retry while the server can't be reached or asks for a pause
+    #[arg(help = t!(help.patience))]
     #[arg(long, value_parser = humantime::parse_duration, default_value = "1m", value_name = "TIME")]
     patience: Duration,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]

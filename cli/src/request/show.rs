@@ -7,27 +7,14 @@ use crate::{Streams, exit, value_or_status};
 use governance::wire::requests::RequestView;
 use std::io;
 
-const HELP: &str = "\
-The token needs the scope requests.read. With an id or link instead of a number, requests.open is enough.
-
-Examples:
-  countersign request show 42
-  countersign request show 42 --output json | jq .policies
-
-Exit status:
-  0   shown
-  2   there is no request with this number, or no token
-  13  the server refused
-  14  the server can't be reached";
-
 /// The arguments of `request show`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.request_show_notes))]
 pub struct Args {
-    /// The request's number, id or link
+    #[arg(help = t!(help.request))]
     #[arg(value_name = "REQUEST")]
     request: Named,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]

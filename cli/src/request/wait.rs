@@ -10,48 +10,23 @@ use governance::{StateName, Violation};
 use std::io;
 use std::time::{Duration, Instant};
 
-const HELP: &str = "\
-Shows the progress on standard error and ends when the request is decided. It doesn't claim the request.
-
-If an approved request can't run now, it goes on waiting while that can change: during a freeze, or when an approver
-left and someone else must approve. If a new policy or a newer release blocks the request, it ends with 13.
-
-With --executed, it waits until the request has run and its result is reported.
-
-The token needs the scope requests.read. With an id or link instead of a number, requests.open is enough.
-
-Examples:
-  countersign request wait 42 --timeout 1h && echo approved
-  countersign request wait 42 --executed && echo deployed
-
-Exit status:
-  0   approved and ready to run, or already run. With --executed: succeeded
-  2   there is no request with this number, or no token
-  10  rejected
-  11  expired
-  12  cancelled
-  13  approved but blocked, or the server refused. Every reason is printed
-  14  the server can't be reached, or not within --patience
-  16  with --executed: the request ran and failed
-  20  still waiting after --timeout";
-
 /// The arguments of `request wait`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.request_wait_notes))]
 pub struct Args {
-    /// The request's number, id or link
+    #[arg(help = t!(help.request))]
     #[arg(value_name = "REQUEST")]
     request: Named,
-    /// Wait until the request has run
+    #[arg(help = t!(help.request_wait_executed))]
     #[arg(long)]
     executed: bool,
-    /// Wait at most this long, such as 30m
+    #[arg(help = t!(help.request_wait_timeout))]
     #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME")]
     timeout: Option<Duration>,
-    /// How long to retry while the server can't be reached or asks for a pause
+    #[arg(help = t!(help.patience))]
     #[arg(long, value_parser = humantime::parse_duration, default_value = "5m", value_name = "TIME")]
     patience: Duration,
-    /// Output format. With json, standard output has the request at the end
+    #[arg(help = t!(help.request_wait_output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]

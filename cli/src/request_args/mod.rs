@@ -13,37 +13,36 @@ use std::ffi::OsStr;
 
 /// The arguments of a request.
 #[derive(clap::Args)]
-#[command(next_help_heading = "Request")]
+#[command(next_help_heading = t!(help.new_request_heading))]
 pub struct RequestArgs {
-    /// The protected action, such as release.deploy
+    #[arg(help = t!(help.new_request_action))]
     #[arg(long, value_name = "ACTION", value_parser = AnyAction, hide_possible_values = true)]
     action: Action,
-    /// The target project, by slug or id
+    #[arg(help = t!(help.new_request_project))]
     #[arg(long, value_name = "PROJECT")]
     project: Option<String>,
-    /// The target environment, by name (with --project) or id
+    #[arg(help = t!(help.new_request_environment))]
     #[arg(long, value_name = "ENVIRONMENT")]
     environment: Option<String>,
-    /// The target cluster, by slug or id
+    #[arg(help = t!(help.new_request_cluster))]
     #[arg(long, value_name = "CLUSTER")]
     cluster: Option<String>,
-    /// Why, shown to approvers
+    #[arg(help = t!(help.reason))]
     #[arg(long, default_value = "", hide_default_value = true, allow_hyphen_values = true, value_name = "TEXT", value_parser = any_text())]
     reason: String,
-    /// What will change, such as a manifest. `-` reads standard input
+    #[arg(help = t!(help.new_request_payload))]
     #[arg(long, value_name = "FILE")]
     payload: Option<String>,
-    /// The payload's media type. Defaults to a guess from its name. JSON is compared by content, all else byte by byte
+    #[arg(help = t!(help.new_request_media_type))]
     #[arg(long, value_name = "TYPE", requires = "payload")]
     media_type: Option<String>,
-    /// The current version, to show approvers the difference
+    #[arg(help = t!(help.new_request_before))]
     #[arg(long, value_name = "FILE", requires = "payload")]
     before: Option<String>,
-    /// A key of your choice. A later run with the same key and the same request continues with that request
+    #[arg(help = t!(help.new_request_idempotency_key))]
     #[arg(long, value_name = "KEY")]
     idempotency_key: Option<String>,
-    /// With an API token: who started the job and counts as the requester. An email address, github:NAME or gitlab:NAME.
-    /// Defaults to what GitHub Actions or GitLab says
+    #[arg(help = t!(help.new_request_triggered_by))]
     #[arg(long, env = "COUNTERSIGN_TRIGGERED_BY", value_name = "WHO")]
     triggered_by: Option<String>,
 }

@@ -49,7 +49,7 @@ impl Payload {
             return Ok(Self { body: None, file: None, media_type: String::new(), text: None });
         };
         if file == "-" && before == Some("-") {
-            return Err(Failure::Unusable("--payload and --before can't both read standard input".to_owned()));
+            return Err(Failure::Unusable(t!(requests.both_standard_input).to_owned()));
         }
         let media_type = media_type.unwrap_or_else(|| guess(file)).to_owned();
         let text = text(file)?;
@@ -90,7 +90,7 @@ impl Payload {
         let Failure::Refused(problem) = failure else { return None };
         let file = self.file.as_deref().filter(|file| *file != "-")?;
         problem.violations.iter().find(|violation| violation.code == "payload-mismatch")?;
-        Some(format!("{file}: was it written again after the approval? Render it once, before you request approval"))
+        Some(t!(run.payload_changed_hint, file))
     }
 
     /// What came from standard input, and so can be given on.
@@ -114,7 +114,7 @@ fn guess(file: &str) -> &'static str {
 }
 
 fn name(file: &str) -> &str {
-    if file == "-" { "standard input" } else { file }
+    if file == "-" { t!(common.standard_input) } else { file }
 }
 
 fn text(file: &str) -> Result<String, Failure> {
@@ -126,13 +126,13 @@ fn text(file: &str) -> Result<String, Failure> {
         std::fs::File::open(file).and_then(|mut file| file.read_to_end(&mut bytes))
     };
     read.map_err(|error| bad(error.to_string()))?;
-    String::from_utf8(bytes).map_err(|_| bad("isn't UTF-8 text. Approvers must be able to read it".to_owned()))
+    String::from_utf8(bytes).map_err(|_| bad(t!(requests.payload_not_utf8).to_owned()))
 }
 
 fn json(file: &str, text: &str) -> Result<ExactJson, Failure> {
     text.parse().map_err(|error| {
         let why = match error {
-            JsonError::Syntax(error) => format!("isn't valid JSON: {error}"),
+            JsonError::Syntax(error) => t!(requests.payload_not_json, error),
             other => other.to_string(),
         };
         Failure::Unusable(format!("{}: {why}", name(file)))

@@ -16,9 +16,9 @@ pub struct Args {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Approve a request.
+    #[command(about = t!(help.review_approve_about))]
     Approve(verdict::Args),
-    /// Reject a request.
+    #[command(about = t!(help.review_reject_about))]
     Reject(verdict::Args),
 }
 

@@ -9,41 +9,23 @@ use governance::request::Verdict;
 use governance::wire::requests::{RequestView, ReviewBody};
 use std::io;
 
-const HELP: &str = "\
-API tokens can't review. Log in first with your email address and password. COUNTERSIGN_TOKEN isn't used here.
-If a policy requires you to confirm your approval, this asks for a code from your authenticator app.
-
-Check the request first with `countersign request show`. To see its payload, open its link.
-
-Examples:
-  countersign login --email ana@example.com
-  countersign review approve 42 --comment 'Looks fine'
-  countersign review reject 42 --comment 'Not on a Friday'
-  countersign review approve 42 --for ana@example.com
-
-Exit status:
-  0   review submitted
-  2   you aren't logged in, you entered no code, or there is no request with this number
-  13  the server refused: you aren't eligible, or have already reviewed it
-  14  the server can't be reached";
-
 /// The arguments of `review approve` and `review reject`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.review_notes))]
 pub struct Args {
-    /// The request's number, id or link
+    #[arg(help = t!(help.request))]
     #[arg(value_name = "REQUEST")]
     request: Named,
-    /// Why, shown to everyone who can see the request
+    #[arg(help = t!(help.review_comment))]
     #[arg(long, default_value = "", hide_default_value = true, allow_hyphen_values = true, value_name = "TEXT")]
     comment: String,
-    /// Approve this request although a newer one replaces it: the number of the newer one
+    #[arg(help = t!(help.review_superseded_by))]
     #[arg(long, value_name = "NUMBER")]
     superseded_by: Option<u64>,
-    /// Decide for someone whose delegate you are: their name or email address
+    #[arg(help = t!(help.review_for))]
     #[arg(long = "for", value_name = "MEMBER")]
     on_behalf_of: Option<String>,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -64,7 +46,7 @@ pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u
     match value_or_status(got, streams)? {
         Err(status) => {
             if let Some(newer) = newer {
-                writeln!(streams.err, "  to approve it anyway, add --superseded-by {}", newer.number)?;
+                writeln!(streams.err, "  {}", t!(requests.superseded_hint, number = newer.number))?;
             }
             return Ok(status);
         }

@@ -33,7 +33,7 @@ impl Run<'_> {
         let answer = loop {
             let progress = &mut self.progress;
             let came = self.interrupts.wait(&job, until, || {
-                progress.draw(&watch.trouble().unwrap_or_else(|| "claiming".to_owned()));
+                progress.draw(&watch.trouble().unwrap_or_else(|| t!(run.claiming).to_owned()));
             });
             match (came, signal) {
                 (Came::Done(answer), _) => break answer,
@@ -79,7 +79,7 @@ impl Run<'_> {
         if let Failure::Refused(problem) = failure
             && problem.violations.iter().any(Violation::is_newer_released)
         {
-            self.progress.say("to run it anyway, add --allow-older");
+            self.progress.say(t!(run.allow_older_hint));
         }
         if let Some(says) = self.payload.advice(failure) {
             self.progress.say(&says);
@@ -87,12 +87,12 @@ impl Run<'_> {
         self.look();
         match self.request.as_ref().map(|request| request.state) {
             Some(StateName::Pending) => {
-                self.progress.say(&format!("{YELLOW}the approval is no longer valid{YELLOW:#}, waiting again"));
+                self.progress.say(&t!(run.approval_invalid, YELLOW));
                 Ok(())
             }
             Some(StateName::Rejected | StateName::Expired | StateName::Cancelled) => self.wait(),
             _ => {
-                self.progress.say("COMMAND was not run");
+                self.progress.say(t!(run.not_run));
                 Err(status)
             }
         }
@@ -100,9 +100,6 @@ impl Run<'_> {
 
     fn unknown(&mut self) {
         let url = self.request.as_ref().map_or_else(String::new, |request| request.url.clone());
-        self.progress.say(&format!(
-            "{RED}the answer to the claim was lost{RED:#}, so the request is possibly claimed already. COMMAND was not run. \
-             Check {url}, and open a new request"
-        ));
+        self.progress.say(&t!(run.claim_lost, RED, url));
     }
 }

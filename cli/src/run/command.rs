@@ -26,12 +26,12 @@ impl Ended {
             (Some(code), _) => Self {
                 status: u8::try_from(code).unwrap_or(u8::MAX),
                 succeeded: code == 0,
-                detail: format!("{program} ended with status {code}"),
+                detail: t!(run.ended_with_status, program, status = code),
             },
             (None, signal) => {
                 let number = signal.unwrap_or_default();
-                let name = signal_hook::low_level::signal_name(number).unwrap_or("a signal");
-                let detail = format!("{program} was ended by {name} ({number})");
+                let name = signal_hook::low_level::signal_name(number).unwrap_or(t!(run.unknown_signal));
+                let detail = t!(run.ended_by_signal, program, signal = name, number);
                 Self { status: exit::of_signal(number), succeeded: false, detail }
             }
         }
@@ -39,7 +39,7 @@ impl Ended {
 
     /// Of a command that a signal kept from being started.
     pub fn not_begun(signal: i32) -> Self {
-        let detail = "interrupted before the command was started".to_owned();
+        let detail = t!(run.interrupted_before_start).to_owned();
         Self { status: exit::of_signal(signal), succeeded: false, detail }
     }
 
@@ -47,7 +47,7 @@ impl Ended {
     pub fn not_started(program: &OsStr, error: &io::Error) -> Self {
         let status = if error.kind() == ErrorKind::NotFound { exit::NOT_FOUND } else { exit::NOT_EXECUTABLE };
         let program = Path::new(program).file_name().unwrap_or(program).display();
-        Self { status, succeeded: false, detail: format!("{program} could not be started: {error}") }
+        Self { status, succeeded: false, detail: t!(run.not_started, program, error) }
     }
 }
 

@@ -23,7 +23,7 @@ impl Run<'_> {
         if let Some(signal) = self.stopped() {
             return Ended::not_begun(signal);
         }
-        self.progress.say(&format!("claimed, running {}", program.display()));
+        self.progress.say(&t!(run.claimed, program = program.display()));
         let ended = self.spawn(program, args).and_then(|child| self.attend(child));
         match ended {
             Ok(status) => Ended::of(program, status),

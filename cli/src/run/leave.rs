@@ -37,7 +37,7 @@ impl Run<'_> {
 
     /// Whether to cancel, by who sits at the terminal; `None` for another Ctrl-C, or where nobody can answer.
     fn ask(&mut self) -> Option<bool> {
-        self.progress.ask("Cancel the request? [y/N]");
+        self.progress.ask(t!(run.cancel_prompt));
         let job = self.interrupts.start(typed);
         let answer = match self.interrupts.wait(&job, None, || {}) {
             Came::Done(Ok(answer)) => Some(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes")),
@@ -52,7 +52,7 @@ impl Run<'_> {
     fn cancel(&mut self, signal: Signal) -> u8 {
         let Some(id) = self.request.as_ref().map(|request| request.id) else { return exit::of_signal(signal.number) };
         let client = self.client.patient(&Patience::new(CANCEL_PATIENCE));
-        let body = CommentBody { comment: "`countersign run` was interrupted.".to_owned() };
+        let body = CommentBody { comment: t!(run.cancel_comment).to_owned() };
         let path = format!("/requests/{id}/cancellation");
         let job = self.interrupts.start(move || client.insist::<RequestView>(&path, None, &body));
         let began = Instant::now();
@@ -82,8 +82,8 @@ impl Run<'_> {
 
     fn left(&mut self, signal: Signal) -> u8 {
         if let Some(RequestView { number, url, state, .. }) = &self.request {
-            let stands = if *state == StateName::Pending { "still waiting for approval" } else { state.word() };
-            let says = format!("interrupted: #{number} is {stands}, and COMMAND was not run: {url}");
+            let stands = if *state == StateName::Pending { t!(run.still_waiting) } else { state.word() };
+            let says = t!(run.interrupted, number, state = stands, url);
             self.progress.say(&says);
         }
         exit::of_signal(signal.number)

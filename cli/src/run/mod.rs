@@ -26,70 +26,32 @@ use std::ffi::OsString;
 use std::io;
 use std::time::Duration;
 
-const HELP: &str = "\
-Opens a request, prints its link and waits for approval. Then it claims the request, runs COMMAND, reports the
-result and ends with COMMAND's exit status. COMMAND never runs without a confirmed claim, and never twice.
-
-The payload is read again for the claim. If the file has changed since the approval, the server refuses. With
-`--payload -`, COMMAND gets the approved content on its standard input. COMMAND finds the request in
-COUNTERSIGN_REQUEST_ID, _REQUEST_NUMBER, _REQUEST_URL and _PAYLOAD_DIGEST.
-
-Ctrl-C while it waits asks whether to cancel the request. Without a terminal, and for SIGTERM and SIGHUP,
---on-interrupt decides. While COMMAND runs, it receives these signals.
-
-If your deployments queue, wait for approval in a job before the queue with --wait-only. Then run COMMAND in the
-queue with --no-wait and the same --idempotency-key. This way, an approval never holds up the queue.
-
-The token needs the scopes requests.open and requests.claim.
-
-Examples:
-  countersign run --action release.deploy --project api --environment production \\
-    --reason 'Fix checkout' --payload release.yaml --before live.yaml -- ./deploy.sh release.yaml
-  kustomize build . | countersign run --action manifest.apply --cluster eu-1 \\
-    --payload - --media-type application/yaml -- kubectl apply -f -
-  countersign run --action cluster.restart --cluster eu-1 --timeout 30m \\
-    --idempotency-key \"restart-$CI_PIPELINE_ID\" -- ./restart.sh
-
-Exit status:
-  COMMAND's, or 128+n where signal n ended it
-  2    an argument or the payload can't be used
-  10   rejected
-  11   expired
-  12   cancelled
-  13   the server refused. Every reason is printed
-  14   the server can't be reached, or not within --patience
-  15   a webhook executor runs the request. COMMAND was not run
-  20   still waiting for approval, with --no-wait or after --timeout
-  126  COMMAND can't be started
-  127  COMMAND was not found
-  128+n  signal n ended the wait, and the request is still open";
-
 /// The arguments of `run`.
 #[derive(clap::Args)]
-#[command(after_help = HELP)]
+#[command(after_help = t!(help.run_notes))]
 pub struct Args {
-    /// The command to run once approved, after `--`
+    #[arg(help = t!(help.run_command))]
     #[arg(last = true, required_unless_present_any = ["no_wait", "wait_only"], value_name = "COMMAND")]
     command: Vec<OsString>,
-    /// Don't wait. If the request needs approval, end with 20
+    #[arg(help = t!(help.run_no_wait))]
     #[arg(long)]
     no_wait: bool,
-    /// Only wait for approval. A later run with the same --idempotency-key runs COMMAND
+    #[arg(help = t!(help.run_wait_only))]
     #[arg(long, conflicts_with = "no_wait", requires = "idempotency_key")]
     wait_only: bool,
-    /// Wait at most this long, such as 30m. Then end with 20 and leave the request open
+    #[arg(help = t!(help.run_timeout))]
     #[arg(long, value_parser = humantime::parse_duration, value_name = "TIME")]
     timeout: Option<Duration>,
-    /// How long to retry while the server can't be reached or asks for a pause
+    #[arg(help = t!(help.patience))]
     #[arg(long, value_parser = humantime::parse_duration, default_value = "5m", value_name = "TIME")]
     patience: Duration,
-    /// Run it even if a newer request for the same thing has run since the approval
+    #[arg(help = t!(help.run_allow_older))]
     #[arg(long)]
     allow_older: bool,
-    /// What to do with the request if a signal ends the wait. By default, Ctrl-C asks on a terminal
+    #[arg(help = t!(help.run_on_interrupt))]
     #[arg(long, value_enum, value_name = "WHAT")]
     on_interrupt: Option<OnInterrupt>,
-    /// Output format. With json, standard output has only the request, and COMMAND's output goes to standard error
+    #[arg(help = t!(help.run_output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
     #[command(flatten)]
@@ -101,9 +63,9 @@ pub struct Args {
 /// What becomes of a request that nobody waits for any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum OnInterrupt {
-    /// Cancel it. The default without a terminal
+    #[value(help = t!(help.run_on_interrupt_cancel))]
     Cancel,
-    /// Leave it open for a later run with the same --idempotency-key
+    #[value(help = t!(help.run_on_interrupt_leave))]
     Leave,
 }
 
@@ -130,7 +92,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     };
     if let Some(program) = args.command.first().filter(|program| !command::is_there(program)) {
         // Before anybody is asked to approve it.
-        writeln!(streams.err, "countersign: {}: not found", program.display())?;
+        writeln!(streams.err, "{}", t!(run.program_not_found, program = program.display()))?;
         return Ok(exit::NOT_FOUND);
     }
     let interrupts = Interrupts::listen()?;
@@ -149,9 +111,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 /// What can be said no to before anybody is asked.
 fn ready(args: &Args) -> Result<(), Failure> {
     if args.request.executor() == Executor::Countersign {
-        let action = args.request.action();
-        let says = "runs by itself once approved. Use `countersign request open`";
-        return Err(Failure::Unusable(format!("{action} {says}")));
+        return Err(Failure::Unusable(t!(run.runs_by_itself, action = args.request.action())));
     }
     Ok(())
 }
@@ -189,10 +149,7 @@ impl Run<'_> {
         let Some(request) = &self.request else { return false };
         let Some(ExecutorRef { of, host, .. }) = &request.executor else { return false };
         let (of, host, number) = (harmless(of), harmless(host), request.number);
-        self.progress.say(&format!(
-            "{YELLOW}the webhook executor of {of} at {host} runs this request{YELLOW:#}. COMMAND was not run. \
-             Follow the request with `countersign request wait {number} --executed`"
-        ));
+        self.progress.say(&t!(run.executor_runs_it, YELLOW, owner = of, host, number));
         true
     }
 

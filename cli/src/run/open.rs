@@ -21,7 +21,7 @@ impl Run<'_> {
         });
         let progress = &mut self.progress;
         let came = self.interrupts.wait(&job, None, || {
-            progress.draw(&watch.trouble().unwrap_or_else(|| "opening a request".to_owned()));
+            progress.draw(&watch.trouble().unwrap_or_else(|| t!(run.opening).to_owned()));
         });
         match came {
             Came::Done(Ok(request)) => {
@@ -30,9 +30,7 @@ impl Run<'_> {
             }
             Came::Done(Err(failure)) => Err(self.failed(&failure)),
             Came::Signal(signal) => {
-                self.progress.say(&format!(
-                    "interrupted while opening a request. To find it, run this again with --idempotency-key {key}"
-                ));
+                self.progress.say(&t!(run.interrupted_opening, key));
                 Err(exit::of_signal(signal.number))
             }
             Came::Late => Err(exit::UNREACHABLE),
@@ -41,9 +39,9 @@ impl Run<'_> {
 
     fn opened(&mut self, request: RequestView) {
         let RequestView { number, url, action, target, finish, state, .. } = &request;
-        self.progress.say(&format!("#{number} {action} to {}: {BOLD}{url}{BOLD:#}", harmless(&target.name)));
+        self.progress.say(&t!(run.opened, number, action, target = harmless(&target.name), BOLD, url));
         if let (StateName::Pending, Some(finish)) = (state, finish) {
-            self.progress.say(&format!("can be approved by {}", harmless(&finish.says)));
+            self.progress.say(&t!(requests.can_be_approved_by, approvers = harmless(&finish.says)));
         }
         if let Some(says) = not_covered(&request) {
             self.progress.say(&format!("{YELLOW}{says}{YELLOW:#}"));

@@ -24,7 +24,7 @@ impl Run<'_> {
         let progress = &mut self.progress;
         let came = loop {
             let came = self.interrupts.wait(&job, None, || {
-                progress.draw(&watch.trouble().unwrap_or_else(|| "reporting".to_owned()));
+                progress.draw(&watch.trouble().unwrap_or_else(|| t!(run.reporting).to_owned()));
             });
             match came {
                 Came::Signal(_) => watch.give_up(),
@@ -34,8 +34,8 @@ impl Run<'_> {
         };
         match came {
             Ok(request) => {
-                let (colour, word) = if ended.succeeded { (GREEN, "succeeded") } else { (RED, "failed") };
-                self.progress.say(&format!("{colour}{word}{colour:#}: {}; reported", ended.detail));
+                let (colour, word) = if ended.succeeded { (GREEN, t!(run.succeeded)) } else { (RED, t!(run.failed)) };
+                self.progress.say(&t!(run.reported, colour, result = word, detail = ended.detail));
                 self.request = Some(request);
             }
             Err(failure) => self.lost(&failure, ended),
@@ -45,10 +45,7 @@ impl Run<'_> {
     fn lost(&mut self, failure: &Failure, ended: &Ended) {
         self.failed(failure);
         let url = self.request.as_ref().map_or_else(String::new, |request| request.url.clone());
-        self.progress.say(&format!(
-            "{RED}THE RESULT WAS NOT REPORTED{RED:#}: {}, but the server still shows the request as running: {url}",
-            ended.detail
-        ));
+        self.progress.say(&t!(run.not_reported, RED, detail = ended.detail, url));
     }
 }
 

@@ -41,7 +41,7 @@ impl Run<'_> {
             let (progress, client) = (&mut self.progress, &self.client);
             let came = self.interrupts.wait(&job, until, || {
                 let stands = watch.trouble().unwrap_or_else(|| standing(&request, client.now()));
-                progress.draw(&format!("waiting {} · {stands}", span(began.elapsed())));
+                progress.draw(&t!(run.waiting_live, duration = span(began.elapsed()), status = stands));
             });
             match came {
                 Came::Done(Ok(seen)) => self.see(seen),
@@ -76,7 +76,7 @@ impl Run<'_> {
 
     fn say_standing(&mut self, request: &RequestView) {
         let stands = standing(request, self.client.now());
-        self.progress.say(&format!("waiting: {stands}"));
+        self.progress.say(&t!(run.waiting, status = stands));
     }
 
     /// Tells what the request came to, and goes on where it is approved.
@@ -91,7 +91,7 @@ impl Run<'_> {
         match status_of(request.state) {
             // Somebody else executes it, or did: COMMAND is not run a second time.
             exit::DONE => {
-                self.progress.say("COMMAND was not run: each request runs only once");
+                self.progress.say(t!(run.runs_only_once));
                 Err(exit::REFUSED)
             }
             status => Err(status),

@@ -92,7 +92,7 @@ impl Brief {
             payload,
             requester: roster.member_name(request.requester).to_owned(),
             token: token.map(|name| match request.opened_for_requester_by() {
-                Some(owner) => format!("{name} of {}", roster.member_name(owner)),
+                Some(owner) => t!(brief.token_of, token = name, owner = roster.member_name(owner)),
                 None => name,
             }),
             reason: plain(&request.reason),
@@ -119,7 +119,7 @@ impl Brief {
     /// Who asks: "El", "El, through the API token ci".
     pub fn who(&self) -> String {
         match &self.token {
-            Some(token) => format!("{}, through the API token {token}", self.requester),
+            Some(token) => t!(brief.requester_with_token, requester = self.requester, token),
             None => self.requester.clone(),
         }
     }
@@ -127,7 +127,7 @@ impl Brief {
     /// What became of it, to follow its number: "is approved", "has failed".
     pub const fn fate(&self) -> &'static str {
         match self.state {
-            StateName::Approved if self.bypassed => "is let through by break-glass",
+            StateName::Approved if self.bypassed => t!(brief.bypassed),
             state => state.phrase(),
         }
     }
@@ -135,7 +135,7 @@ impl Brief {
     /// How long it has until it ends by itself: "3 hours 20 minutes, until 7 January 2026, 15:20 UTC".
     pub fn time_left(&self, now: Timestamp, zone: Tz) -> Option<String> {
         let ends = self.ends_at.filter(|ends| *ends > now)?;
-        Some(format!("{}, until {}", length_in_words(ends - now), instant_in_words(ends, zone)))
+        Some(t!(brief.time_left, duration = length_in_words(ends - now), when = instant_in_words(ends, zone)))
     }
 }
 

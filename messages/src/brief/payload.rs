@@ -81,9 +81,9 @@ impl RequestedSession {
         let Self { actions, scope, length, tokens } = self;
         let tokens = match tokens.as_slice() {
             [] => String::new(),
-            [token] => format!(", also through the API token {token}"),
-            all => format!(", also through the API tokens {}", all.join(", ")),
+            [token] => t!(brief.also_token, token),
+            all => t!(brief.also_tokens, tokens = all.join(", ")),
         };
-        format!("{actions} at {scope} for {length}{tokens}")
+        t!(brief.requested_session, actions, scope, duration = length, tokens)
     }
 }

@@ -41,23 +41,26 @@ impl SessionBrief {
             return event.headline();
         }
         let day = day_in_words(self.started_at.with_timezone(&zone).date_naive());
-        format!("{} ({} at {}, {day})", event.headline(), self.holder, self.scope)
+        t!(brief.session_headline, event = event.headline(), holder = self.holder, scope = self.scope, day)
     }
 
     /// What happened to it and whose it is, in a few words: "Break-glass review overdue: Ana".
     pub fn subject(&self, event: &EventView) -> String {
-        let happened = event.kind.map_or("Unreadable event", EventKind::title);
-        let whose = if happened.starts_with("Break-glass") { "" } else { "break-glass of " };
-        format!("{happened}: {whose}{}", self.holder)
+        let happened = event.kind.map_or(t!(brief.unreadable_event), EventKind::title);
+        if happened.starts_with(t!(brief.break_glass_prefix)) {
+            format!("{happened}: {}", self.holder)
+        } else {
+            t!(brief.session_subject, event = happened, holder = self.holder)
+        }
     }
 
     /// All of it, each with its label.
     pub fn facts(&self, zone: Tz) -> [(&'static str, String); 4] {
         [
-            ("Started by", self.holder.clone()),
-            ("Covers", self.scope.clone()),
-            ("From", instant_in_words(self.started_at, zone)),
-            ("Until", instant_in_words(self.until, zone)),
+            (t!(brief.started_by), self.holder.clone()),
+            (t!(brief.covers), self.scope.clone()),
+            (t!(brief.from), instant_in_words(self.started_at, zone)),
+            (t!(brief.until), instant_in_words(self.until, zone)),
         ]
     }
 }

@@ -30,10 +30,10 @@ impl fmt::Display for Network {
 /// The text is no network.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadNetwork {
-    #[error("`{0}` must be an address, or a network such as 10.0.0.0/8 or fd00::/8")]
+    #[error("{}", t!(webhooks.network_unreadable, value = .0))]
     Unreadable(String),
     /// It is refused because it could mean the one address as well as the network.
-    #[error("`{0}` has digits after its first {len} bits: the network is {1}", len = .1.0.prefix_len())]
+    #[error("{}", t!(webhooks.network_has_host_bits, value = .0, bits = .1.0.prefix_len(), network = .1))]
     HostBits(String, Network),
 }
 
@@ -54,7 +54,7 @@ impl FromStr for Network {
 
 /// An address that may not be called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{address} may not be called: {because}")]
+#[error("{}", t!(webhooks.address_blocked, address, reason = because))]
 pub struct Forbidden {
     pub address: IpAddr,
     /// What kind of address it is.
@@ -90,33 +90,33 @@ const fn v4(a: u8, b: u8, c: u8, d: u8, prefix: u8) -> Ipv4Net {
 /// IANA IPv4 Special-Purpose Address Registry, and what no registry knows: Azure's platform address, which
 /// answers in Azure's networks only. The first that fits counts.
 const SPECIAL_V4: [(Ipv4Net, &str); 18] = [
-    (v4(0, 0, 0, 0, 32), "it is the unspecified address"),
-    (v4(0, 0, 0, 0, 8), "it belongs to this network (RFC 791)"),
+    (v4(0, 0, 0, 0, 32), t!(webhooks.unspecified)),
+    (v4(0, 0, 0, 0, 8), t!(webhooks.this_network)),
     (v4(10, 0, 0, 0, 8), PRIVATE),
-    (v4(100, 64, 0, 0, 10), "it belongs to a provider's shared network (RFC 6598)"),
+    (v4(100, 64, 0, 0, 10), t!(webhooks.shared_network)),
     (v4(127, 0, 0, 0, 8), LOOPBACK),
-    (v4(168, 63, 129, 16, 32), "it is a cloud's platform address"),
+    (v4(168, 63, 129, 16, 32), t!(webhooks.cloud_platform)),
     (v4(169, 254, 0, 0, 16), LINK_LOCAL),
     (v4(172, 16, 0, 0, 12), PRIVATE),
-    (v4(192, 0, 0, 0, 24), "it is reserved for protocols (RFC 6890)"),
+    (v4(192, 0, 0, 0, 24), t!(webhooks.reserved_for_protocols)),
     (v4(192, 0, 2, 0, 24), DOCUMENTATION),
-    (v4(192, 88, 99, 0, 24), "it belongs to relays of 6to4 (RFC 7526)"),
+    (v4(192, 88, 99, 0, 24), t!(webhooks.relay)),
     (v4(192, 168, 0, 0, 16), PRIVATE),
     (v4(198, 18, 0, 0, 15), BENCHMARKS),
     (v4(198, 51, 100, 0, 24), DOCUMENTATION),
     (v4(203, 0, 113, 0, 24), DOCUMENTATION),
     (v4(224, 0, 0, 0, 4), MULTICAST),
-    (v4(255, 255, 255, 255, 32), "it is the broadcast address"),
+    (v4(255, 255, 255, 255, 32), t!(webhooks.broadcast)),
     (v4(240, 0, 0, 0, 4), RESERVED),
 ];
 
-const PRIVATE: &str = "it belongs to a private network (RFC 1918)";
-const LOOPBACK: &str = "it is a loopback address";
-const LINK_LOCAL: &str = "it is a link-local address";
-const DOCUMENTATION: &str = "it is reserved for documentation";
-const BENCHMARKS: &str = "it is reserved for benchmarks";
-const MULTICAST: &str = "it is a multicast address";
-const RESERVED: &str = "it is reserved";
+const PRIVATE: &str = t!(webhooks.private_network);
+const LOOPBACK: &str = t!(webhooks.loopback);
+const LINK_LOCAL: &str = t!(webhooks.link_local);
+const DOCUMENTATION: &str = t!(webhooks.reserved_for_documentation);
+const BENCHMARKS: &str = t!(webhooks.reserved_for_benchmarks);
+const MULTICAST: &str = t!(webhooks.multicast);
+const RESERVED: &str = t!(webhooks.reserved);
 
 fn special_v4(address: Ipv4Addr) -> Option<&'static str> {
     SPECIAL_V4.iter().find(|(network, _)| network.contains(&address)).map(|(_, because)| *because)
@@ -129,20 +129,20 @@ const fn v6(a: u16, b: u16, c: u16, d: u16, prefix: u8) -> Ipv6Net {
 /// IANA IPv6 Special-Purpose Address Registry. What is global unicast and not here may be called. The first that
 /// fits counts.
 const SPECIAL_V6: [(Ipv6Net, &str); 14] = [
-    (Ipv6Net::new_assert(Ipv6Addr::UNSPECIFIED, 128), "it is the unspecified address"),
+    (Ipv6Net::new_assert(Ipv6Addr::UNSPECIFIED, 128), t!(webhooks.unspecified)),
     (Ipv6Net::new_assert(Ipv6Addr::LOCALHOST, 128), LOOPBACK),
     // Where in it the IPv4 address stands is a network's own choice (RFC 8215).
-    (v6(0x64, 0xff9b, 1, 0, 48), "it is translated inside of a network (RFC 8215)"),
-    (v6(0x100, 0, 0, 0, 64), "it leads nowhere (RFC 6666)"),
+    (v6(0x64, 0xff9b, 1, 0, 48), t!(webhooks.translated)),
+    (v6(0x100, 0, 0, 0, 64), t!(webhooks.discard)),
     (v6(0x2001, 2, 0, 0, 48), BENCHMARKS),
-    (v6(0x2001, 0x10, 0, 0, 28), "it is no address of the network (ORCHID)"),
-    (v6(0x2001, 0x20, 0, 0, 28), "it is no address of the network (ORCHID)"),
+    (v6(0x2001, 0x10, 0, 0, 28), t!(webhooks.orchid)),
+    (v6(0x2001, 0x20, 0, 0, 28), t!(webhooks.orchid)),
     (v6(0x2001, 0xdb8, 0, 0, 32), DOCUMENTATION),
-    (v6(0x2001, 0, 0, 0, 23), "it is reserved for protocols (RFC 2928)"),
+    (v6(0x2001, 0, 0, 0, 23), t!(webhooks.reserved_for_ipv6_protocols)),
     (v6(0x3fff, 0, 0, 0, 20), DOCUMENTATION),
-    (v6(0xfc00, 0, 0, 0, 7), "it belongs to a private network (RFC 4193)"),
+    (v6(0xfc00, 0, 0, 0, 7), t!(webhooks.unique_local)),
     (v6(0xfe80, 0, 0, 0, 10), LINK_LOCAL),
-    (v6(0xfec0, 0, 0, 0, 10), "it is a site-local address"),
+    (v6(0xfec0, 0, 0, 0, 10), t!(webhooks.site_local)),
     (v6(0xff00, 0, 0, 0, 8), MULTICAST),
 ];
 

@@ -25,20 +25,20 @@ pub(super) const LONGEST_WAIT: TimeDelta = TimeDelta::days(1);
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
     /// The host's name has no address.
-    #[error("the name {0} has no address")]
+    #[error("{}", t!(webhooks.unresolved, host = .0))]
     Unresolved(String),
     #[error(transparent)]
     Forbidden(#[from] Forbidden),
-    #[error("{0} may not be called with http://: the configuration does not allow it")]
+    #[error("{}", t!(webhooks.http_not_allowed, address = .0))]
     Unencrypted(IpAddr),
     /// With the reason.
-    #[error("the connection failed: {0}")]
+    #[error("{}", t!(webhooks.connection_failed, error = .0))]
     Connection(String),
     /// TLS could not be agreed on, or the certificate is not trusted; with the reason.
-    #[error("TLS failed: {0}")]
+    #[error("{}", t!(webhooks.tls_failed, error = .0))]
     Tls(String),
     /// After so many seconds.
-    #[error("there was no answer within {0} seconds")]
+    #[error("{}", t!(webhooks.timeout, seconds = .0))]
     Timeout(u64),
 }
 
@@ -67,10 +67,10 @@ impl Outcome {
     pub fn of_answer(status: u16, retry_after: Option<&str>, now: Timestamp) -> Self {
         let says = match status {
             200..=299 => return Self::Delivered,
-            410 => return Self::Gone { says: "the receiver answered 410: it wants no more events".to_owned() },
-            300..=399 => format!("the receiver answered {status}, a redirect, which is not followed"),
-            429 => "the receiver answered 429: it gets more than it can take".to_owned(),
-            _ => format!("the receiver answered {status}"),
+            410 => return Self::Gone { says: t!(webhooks.answered_gone).to_owned() },
+            300..=399 => t!(webhooks.answered_redirect, status),
+            429 => t!(webhooks.answered_too_many).to_owned(),
+            _ => t!(webhooks.answered, status),
         };
         Self::Failed { says, wait: retry_after.and_then(|text| wait(text, now)) }
     }
@@ -139,7 +139,7 @@ fn wait(retry_after: &str, now: Timestamp) -> Option<TimeDelta> {
 /// Why a webhook is disabled, as a sentence without a full stop, when so many deliveries were given up since
 /// the last one that arrived; `None` while it goes on.
 pub fn disabled_by_dead(dead: u64) -> Option<String> {
-    (dead >= DEAD_MOST).then(|| format!("{dead} deliveries in a row were given up"))
+    (dead >= DEAD_MOST).then(|| t!(webhooks.too_many_failures, count = dead))
 }
 
 /// The beginning of an answer's body as it is kept: at most [`RESPONSE_MOST`] bytes, as text without NUL (which

@@ -208,7 +208,7 @@ pub fn test_event(
     organization: &OrganizationRef,
     public_url: &str,
 ) -> Value {
-    let data = json!({ "organization": organization, "sentence": "sent a test; nothing happened" });
+    let data = json!({ "organization": organization, "sentence": t!(webhooks.test_sentence) });
     envelope(json!(id), &source(organization, public_url), TEST_TYPE, webhook, at, data)
 }
 

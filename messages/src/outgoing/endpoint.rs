@@ -19,17 +19,17 @@ pub struct Endpoint(Url);
 /// Why an address cannot be one of a webhook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadEndpoint {
-    #[error("is required")]
+    #[error("{}", t!(webhooks.url_missing))]
     Missing,
-    #[error("must be an address such as https://hooks.example.com/countersign")]
+    #[error("{}", t!(webhooks.url_unreadable))]
     Unreadable,
-    #[error("must begin with https://")]
+    #[error("{}", t!(webhooks.url_not_https))]
     Scheme,
-    #[error("must not hold a user name or a password")]
+    #[error("{}", t!(webhooks.url_has_credentials))]
     UserInfo,
-    #[error("must not have a fragment (`#` and what follows)")]
+    #[error("{}", t!(webhooks.url_has_fragment))]
     Fragment,
-    #[error("must be at most {LONGEST} characters")]
+    #[error("{}", t!(webhooks.url_too_long, max = LONGEST))]
     Long,
 }
 

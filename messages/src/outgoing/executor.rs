@@ -32,13 +32,13 @@ impl ExecutorSettings {
                 Ok(action) if action.executor() == Executor::Caller => {
                     actions.insert(action);
                 }
-                Ok(action) => errors.add("actions", format!("{action} is carried out by Countersign itself")),
+                Ok(action) => errors.add("actions", t!(webhooks.action_runs_itself, action)),
                 Err(unknown) => errors.add("actions", unknown.to_string()),
             }
         }
         if !LIMIT_MINUTES.contains(&change.time_limit_minutes) {
             let (least, most) = (LIMIT_MINUTES.start(), LIMIT_MINUTES.end());
-            errors.add("timeLimitMinutes", format!("must be from {least} to {most}"));
+            errors.add("timeLimitMinutes", t!(webhooks.time_limit_range, min = least, max = most));
         }
         let (limit_minutes, enabled) = (change.time_limit_minutes, change.enabled);
         match endpoint {

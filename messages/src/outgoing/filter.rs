@@ -30,11 +30,11 @@ impl EventFilter {
         for text in patterns.iter().map(|text| text.as_ref().trim()) {
             match Pattern::read(text) {
                 Some(pattern) => found.push(pattern),
-                None => errors.add(field, format!("there is no event `{text}`; `*` is every event")),
+                None => errors.add(field, t!(webhooks.unknown_event, event = text)),
             }
         }
         if patterns.is_empty() {
-            errors.add(field, "needs at least one event; `*` is every event");
+            errors.add(field, t!(webhooks.no_events));
         }
         let narrow: Vec<Pattern> = found.clone();
         found.retain(|one| !narrow.iter().any(|other| other != one && other.covers(*one)));

@@ -70,7 +70,7 @@ impl fmt::Debug for WebhookSecret {
 
 /// The text is no secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("must be `whsec_` and the base64 of 24 to 64 bytes")]
+#[error("{}", t!(webhooks.bad_secret))]
 pub struct BadSecret;
 
 impl FromStr for WebhookSecret {
@@ -107,11 +107,11 @@ impl Message<'_> {
 /// Why a message is not to be trusted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadSignature {
-    #[error("the message is too old")]
+    #[error("{}", t!(webhooks.signature_too_old))]
     TooOld,
-    #[error("the message is from the future")]
+    #[error("{}", t!(webhooks.signature_from_future))]
     FromTheFuture,
-    #[error("the message is not signed with this secret")]
+    #[error("{}", t!(webhooks.signature_wrong))]
     NotSigned,
 }
 

@@ -6,7 +6,7 @@ use governance::audit::Intact;
 use std::io::{self, Write};
 
 /// What is said of the organization's name: only its id is hashed and signed.
-const UNSIGNED: &str = "(name not signed)";
+const UNSIGNED: &str = t!(audit.name_not_signed);
 
 /// Prints what was verified, or the first fault, and with which keys.
 ///
@@ -19,31 +19,35 @@ pub fn print(verification: &Verification, out: &mut dyn Write) -> io::Result<()>
     if let Some(Told { fault, advice }) = &verification.fault {
         let (kind, sequence, says) = (fault.kind, fault.sequence, &fault.says);
         let name = &verification.organization_name;
-        writeln!(out, "{RED}NOT INTACT{RED:#}: {RED}{kind}{RED:#} at {BOLD}#{sequence}{BOLD:#}: {says}")?;
-        writeln!(out, "  An export of {name} {UNSIGNED}")?;
+        writeln!(out, "{}", t!(audit.not_intact, RED, kind, BOLD, sequence, fault = says))?;
+        writeln!(out, "  {}", t!(audit.export_of, organization = name, unsigned = UNSIGNED))?;
         writeln!(out, "  {advice}")?;
     }
     key(verification, out)
 }
 
 fn summary(intact: &Intact, name: &str, out: &mut dyn Write) -> io::Result<()> {
-    let (events, checkpoints) = (counted(intact.events(), "event"), counted(intact.checkpoints, "checkpoint"));
+    let (events, checkpoints) = (event_count(intact.events()), checkpoint_count(intact.checkpoints));
     let (first, last) = (intact.first, intact.last);
-    let places = if intact.events() == 0 { format!("after #{last}") } else { format!("#{first} to #{last}") };
-    writeln!(out, "{GREEN}Intact{GREEN:#}: {events} of {name} {UNSIGNED}, {places}, {checkpoints}")?;
+    let places = if intact.events() == 0 { t!(audit.empty_range, last) } else { t!(audit.range, first, last) };
+    writeln!(
+        out,
+        "{}",
+        t!(audit.intact, GREEN, events, organization = name, unsigned = UNSIGNED, range = places, checkpoints)
+    )?;
     if intact.omitted > 0 {
         let (shown, omitted) = (thousands(intact.shown), thousands(intact.omitted));
-        writeln!(out, "  {shown} shown, {omitted} filtered out and included as hashes only")?;
+        writeln!(out, "  {}", t!(audit.filtered, shown, omitted))?;
     }
     if intact.erased > 0 {
-        writeln!(out, "  personal data was erased from {}", counted(intact.erased, "event"))?;
+        writeln!(out, "  {}", t!(audit.erased, events = event_count(intact.erased)))?;
     }
     if intact.witnesses > 0 {
-        writeln!(out, "  {} from --witness: found in this log", counted(intact.witnesses, "checkpoint"))?;
+        writeln!(out, "  {}", t!(audit.witnessed, checkpoints = checkpoint_count(intact.witnesses)))?;
     }
     if intact.out_of_sight > 0 {
-        let noted = counted(intact.out_of_sight, "checkpoint");
-        writeln!(out, "  {YELLOW}{noted} from --witness: not compared{YELLOW:#}, because the export starts later")?;
+        let noted = checkpoint_count(intact.out_of_sight);
+        writeln!(out, "  {}", t!(audit.not_compared, YELLOW, checkpoints = noted))?;
     }
     Ok(())
 }
@@ -53,24 +57,21 @@ fn key(verification: &Verification, out: &mut dyn Write) -> io::Result<()> {
     let given: Vec<String> = verification.given_keys.iter().map(ToString::to_string).collect();
     match given.as_slice() {
         [] => {}
-        [given] => return writeln!(out, "  {DIM}Verified with the given key {given}{DIM:#}"),
+        [given] => return writeln!(out, "  {DIM}{}{DIM:#}", t!(audit.given_key, key = given)),
         _ => {
             let given = given.join(", ");
-            return writeln!(
-                out,
-                "  {DIM}Verified with the given keys {given}. The export is signed with {key}{DIM:#}"
-            );
+            return writeln!(out, "  {DIM}{}{DIM:#}", t!(audit.given_keys, keys = given, key));
         }
     }
-    writeln!(
-        out,
-        "  {YELLOW}Verified with the key in the export{YELLOW:#}. This shows that the file is consistent, \
-         not who wrote it.\n  \
-         Compare the key's id, {BOLD}{key}{BOLD:#}, with the one on your server, or use --public-key."
-    )
+    writeln!(out, "  {}", t!(audit.own_key, YELLOW))?;
+    writeln!(out, "  {}", t!(audit.compare_key, BOLD, key))
 }
 
 /// "1 event", "1,000,000 events".
-fn counted(number: u64, noun: &str) -> String {
-    format!("{} {noun}{}", thousands(number), if number == 1 { "" } else { "s" })
+fn event_count(count: u64) -> String {
+    t!(audit.events, count, number = thousands(count))
+}
+
+fn checkpoint_count(count: u64) -> String {
+    t!(audit.checkpoints, count, number = thousands(count))
 }

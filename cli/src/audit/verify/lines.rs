@@ -35,7 +35,7 @@ impl Lines {
         self.line.clear();
         let read = (&mut *self.from).take(LONGEST).read_until(b'\n', &mut self.line)?;
         if read as u64 == LONGEST {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "a line is longer than 64 MiB"));
+            return Err(io::Error::new(io::ErrorKind::InvalidData, t!(audit.line_too_long)));
         }
         let line = self.line.strip_suffix(b"\n").unwrap_or(&self.line);
         Ok((read > 0).then_some(line))
@@ -49,7 +49,7 @@ impl Lines {
         text.push('\n');
         let read = (&mut *self.from).take(LONGEST).read_to_string(&mut text)?;
         if read as u64 == LONGEST {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "it is longer than 64 MiB"));
+            return Err(io::Error::new(io::ErrorKind::InvalidData, t!(audit.file_too_long)));
         }
         Ok(text)
     }

@@ -13,36 +13,23 @@ use lines::Lines;
 use result::Verification;
 use std::io;
 
-const MORE: &str = "\
-docs/audit-format.md describes the format of exports.
-
-Example:
-  countersign audit export --to log.jsonl
-  countersign audit verify log.jsonl --public-key countersign-audit.pem --witness last-month.jsonl
-
-Exit status:
-  0  intact
-  1  not intact. The first fault is printed, such as a signature by another key (unknown-key)
-  2  a file can't be read, or isn't an export";
-
 /// What the CSV export begins with.
 const CSV: &[u8] = b"sequence,at,";
 
 /// The arguments of `audit verify`.
 #[derive(clap::Args)]
-#[command(after_help = MORE)]
+#[command(after_help = t!(help.audit_verify_notes))]
 pub struct Args {
-    /// An export of the audit log in JSONL. `-` reads standard input
+    #[arg(help = t!(help.audit_verify_export))]
     #[arg(value_name = "EXPORT")]
     export: String,
-    /// The server's public key (PEM), from a source that you trust. Repeat for earlier keys. Without a key, this only
-    /// checks that the export is consistent
+    #[arg(help = t!(help.audit_verify_public_key))]
     #[arg(long, value_name = "FILE")]
     public_key: Vec<String>,
-    /// An earlier export, or checkpoints that you saved as JSON. Each must be part of this log
+    #[arg(help = t!(help.audit_verify_witness))]
     #[arg(long, value_name = "FILE")]
     witness: Vec<String>,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
 }
@@ -61,7 +48,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let verification = match verification(args) {
         Ok(verification) => verification,
         Err(Unreadable { file, why }) => {
-            writeln!(streams.err, "{RED}error{RED:#}: {BOLD}{file}{BOLD:#}: {why}")?;
+            writeln!(streams.err, "{RED}{}{RED:#}: {BOLD}{file}{BOLD:#}: {why}", t!(common.error))?;
             return Ok(exit::UNREADABLE);
         }
     };
@@ -91,9 +78,9 @@ fn verification(args: &Args) -> Result<Verification, Unreadable> {
 fn header(first: &[u8]) -> Result<Header, String> {
     Header::read(first).map_err(|bad| {
         if first.is_empty() {
-            "this file is empty. Use a JSONL export".to_owned()
+            t!(audit.empty_file).to_owned()
         } else if first.strip_prefix(b"\xef\xbb\xbf").unwrap_or(first).starts_with(CSV) {
-            "this is a CSV export. Use a JSONL export (--format jsonl)".to_owned()
+            t!(audit.csv_file).to_owned()
         } else {
             bad.to_string()
         }
@@ -120,6 +107,6 @@ fn public_key(file: &str) -> Result<PublicKey, String> {
 }
 
 fn unreadable<E: ToString>(file: &str) -> impl FnOnce(E) -> Unreadable {
-    let file = if file == "-" { "standard input".to_owned() } else { file.to_owned() };
+    let file = if file == "-" { t!(common.standard_input).to_owned() } else { file.to_owned() };
     move |error| Unreadable { file, why: error.to_string() }
 }

@@ -36,7 +36,7 @@ fn of_export(header: &Header, lines: &mut Lines) -> Result<Vec<Checkpoint>, Stri
         match Line::read(line) {
             Ok(Line::Checkpoint(checkpoint)) => found.push(checkpoint),
             Ok(Line::Event(..) | Line::Omitted(_)) => {}
-            Err(bad) => return Err(format!("line {number}: {bad}")),
+            Err(bad) => return Err(t!(audit.bad_line, number, error = bad)),
         }
     }
     found.push(header.head);
@@ -51,6 +51,6 @@ fn noted(text: &str) -> Result<Vec<Checkpoint>, String> {
     });
     match checkpoints.collect::<Result<Vec<_>, _>>() {
         Ok(found) if !found.is_empty() => Ok(found),
-        _ => Err("isn't an export or JSON with checkpoints".to_owned()),
+        _ => Err(t!(audit.no_checkpoints).to_owned()),
     }
 }

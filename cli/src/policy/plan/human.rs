@@ -1,6 +1,6 @@
 //! A plan as text: `+` for what comes, `~` for what changes, `-` for what goes.
 
-use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, count};
+use crate::output::{BOLD, DIM, GREEN, RED, YELLOW};
 use anstyle::Style;
 use governance::analysis::Change;
 use governance::changes::PolicyWarning;
@@ -15,7 +15,7 @@ use std::io::{self, Write};
 /// When it cannot be written.
 pub fn tell(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
     if plan.changes.is_empty() {
-        return writeln!(out, "{GREEN}No changes{GREEN:#}: your organization matches the files.");
+        return writeln!(out, "{}", t!(policies.no_changes, GREEN));
     }
     for planned in &plan.changes {
         change(planned, out)?;
@@ -30,7 +30,7 @@ pub fn tell(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
 /// When it cannot be written.
 pub fn warn(plan: &Plan, err: &mut dyn Write) -> io::Result<()> {
     for PolicyWarning { policy, says, .. } in &plan.warnings {
-        writeln!(err, "{YELLOW}warning{YELLOW:#}: {BOLD}{policy}{BOLD:#}: {says}")?;
+        writeln!(err, "{YELLOW}{}{YELLOW:#}: {BOLD}{policy}{BOLD:#}: {says}", t!(common.warning))?;
     }
     Ok(())
 }
@@ -47,26 +47,26 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
     let mode = mode.map_or("", Mode::word);
     write!(out, "{style}{mark}{style:#} ")?;
     match change {
-        Verb::Create => write!(out, "create {BOLD}{policy}{BOLD:#} {DIM}({level}){DIM:#}")?,
+        Verb::Create => write!(out, "{}", t!(policies.create, BOLD, policy, DIM, level))?,
         Verb::Save => {
-            write!(out, "save {BOLD}{policy}{BOLD:#}")?;
+            write!(out, "{}", t!(policies.save, BOLD, policy))?;
             if let Some(version) = version {
-                write!(out, " {DIM}(version {version}){DIM:#}")?;
+                write!(out, " {DIM}{}{DIM:#}", t!(policies.saved_version, version))?;
             }
         }
         Verb::Archive => {
-            write!(out, "archive {BOLD}{policy}{BOLD:#}")?;
+            write!(out, "{}", t!(policies.archive, BOLD, policy))?;
             if !places.is_empty() {
-                write!(out, " {DIM}(unbound from {place}){DIM:#}")?;
+                write!(out, " {DIM}{}{DIM:#}", t!(policies.unbound_from, targets = place))?;
             }
         }
-        Verb::Bind => write!(out, "bind {BOLD}{policy}{BOLD:#} to {place} {DIM}({level}, {mode}){DIM:#}")?,
-        Verb::SetMode => write!(out, "set {BOLD}{policy}{BOLD:#} at {place} to {mode} {DIM}({level}){DIM:#}")?,
-        Verb::Unbind => write!(out, "unbind {BOLD}{policy}{BOLD:#} from {place} {DIM}({level}, {mode}){DIM:#}")?,
-        Verb::CreateAction => write!(out, "create action {BOLD}{policy}{BOLD:#}")?,
-        Verb::ChangeAction => write!(out, "change action {BOLD}{policy}{BOLD:#}")?,
-        Verb::ArchiveAction => write!(out, "archive action {BOLD}{policy}{BOLD:#}")?,
-        Verb::RestoreAction => write!(out, "restore action {BOLD}{policy}{BOLD:#}")?,
+        Verb::Bind => write!(out, "{}", t!(policies.bind, BOLD, policy, target = place, DIM, level, mode))?,
+        Verb::SetMode => write!(out, "{}", t!(policies.set_mode, BOLD, policy, target = place, mode, DIM, level))?,
+        Verb::Unbind => write!(out, "{}", t!(policies.unbind, BOLD, policy, target = place, DIM, level, mode))?,
+        Verb::CreateAction => write!(out, "{}", t!(policies.create_action, BOLD, action = policy))?,
+        Verb::ChangeAction => write!(out, "{}", t!(policies.change_action, BOLD, action = policy))?,
+        Verb::ArchiveAction => write!(out, "{}", t!(policies.archive_action, BOLD, action = policy))?,
+        Verb::RestoreAction => write!(out, "{}", t!(policies.restore_action, BOLD, action = policy))?,
     }
     if let Some(action) = action {
         write!(out, " {DIM}({action}){DIM:#}")?;
@@ -76,7 +76,11 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         None => writeln!(out)?,
     }
     if let Some(CurrentVersion { version, by, at }) = current {
-        writeln!(out, "    {DIM}version {version} was saved by {by}, {}{DIM:#}", at.format("%Y-%m-%d %H:%M UTC"))?;
+        writeln!(
+            out,
+            "    {DIM}{}{DIM:#}",
+            t!(policies.saved_by, version, name = by, when = at.format("%Y-%m-%d %H:%M UTC"))
+        )?;
     }
     // What changes is told by what differs, what is new by what it says.
     if let (Some(says), []) = (says, fields.as_slice()) {
@@ -86,7 +90,7 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "    {field}: {RED}{was}{RED:#} → {GREEN}{is}{GREEN:#}")?;
     }
     for example in examples {
-        writeln!(out, "    {DIM}for example{DIM:#}: {example}")?;
+        writeln!(out, "    {DIM}{}{DIM:#}: {example}", t!(policies.for_example))?;
     }
     Ok(())
 }
@@ -94,34 +98,31 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
 /// What it does to the gates, in the colour of its danger.
 const fn effect_label(effect: Change) -> (Style, &'static str) {
     match effect {
-        Change::Same => (DIM, "as strong as before"),
-        Change::Weaker => (RED, "weaker"),
-        Change::Stronger => (GREEN, "stronger"),
-        Change::Both => (RED, "weaker and stronger"),
-        Change::Undecided => (YELLOW, "possibly weaker"),
+        Change::Same => (DIM, t!(policies.same)),
+        Change::Weaker => (RED, t!(policies.weaker)),
+        Change::Stronger => (GREEN, t!(policies.stronger)),
+        Change::Both => (RED, t!(policies.weaker_and_stronger)),
+        Change::Undecided => (YELLOW, t!(policies.possibly_weaker)),
     }
 }
 
 /// "1 action to create, 1 policy to save, 2 bindings to add."
 fn summary(plan: &Plan) -> String {
-    let number = |verb: Verb| plan.changes.iter().filter(|planned| planned.change == verb).count();
-    let policies = |number| if number == 1 { "1 policy".to_owned() } else { format!("{number} policies") };
+    let part = |verb: Verb, text: fn(usize) -> String| {
+        let count = plan.changes.iter().filter(|planned| planned.change == verb).count();
+        (count > 0).then(|| text(count))
+    };
     let parts = [
-        (number(Verb::CreateAction), count(number(Verb::CreateAction), "action"), "create"),
-        (number(Verb::ChangeAction), count(number(Verb::ChangeAction), "action"), "change"),
-        (number(Verb::ArchiveAction), count(number(Verb::ArchiveAction), "action"), "archive"),
-        (number(Verb::RestoreAction), count(number(Verb::RestoreAction), "action"), "restore"),
-        (number(Verb::Create), policies(number(Verb::Create)), "create"),
-        (number(Verb::Save), policies(number(Verb::Save)), "save"),
-        (number(Verb::Archive), policies(number(Verb::Archive)), "archive"),
-        (number(Verb::Bind), count(number(Verb::Bind), "binding"), "add"),
-        (number(Verb::SetMode), count(number(Verb::SetMode), "binding"), "switch"),
-        (number(Verb::Unbind), count(number(Verb::Unbind), "binding"), "remove"),
+        part(Verb::CreateAction, |count| t!(policies.actions_to_create, count)),
+        part(Verb::ChangeAction, |count| t!(policies.actions_to_change, count)),
+        part(Verb::ArchiveAction, |count| t!(policies.actions_to_archive, count)),
+        part(Verb::RestoreAction, |count| t!(policies.actions_to_restore, count)),
+        part(Verb::Create, |count| t!(policies.policies_to_create, count)),
+        part(Verb::Save, |count| t!(policies.policies_to_save, count)),
+        part(Verb::Archive, |count| t!(policies.policies_to_archive, count)),
+        part(Verb::Bind, |count| t!(policies.bindings_to_add, count)),
+        part(Verb::SetMode, |count| t!(policies.bindings_to_switch, count)),
+        part(Verb::Unbind, |count| t!(policies.bindings_to_remove, count)),
     ];
-    let told: Vec<String> = parts
-        .into_iter()
-        .filter(|(number, ..)| *number > 0)
-        .map(|(_, what, verb)| format!("{what} to {verb}"))
-        .collect();
-    format!("{}.", told.join(", "))
+    format!("{}.", parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
 }

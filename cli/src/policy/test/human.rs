@@ -2,7 +2,7 @@
 
 use super::results::{CaseResult, FileResult, Results};
 use crate::Streams;
-use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, count};
+use crate::output::{BOLD, DIM, GREEN, RED, YELLOW};
 use anstyle::Style;
 use governance::cases::Problem;
 use std::io::{self, Write};
@@ -24,16 +24,16 @@ pub fn print(results: &Results, streams: &mut Streams) -> io::Result<()> {
 fn troubles(err: &mut dyn Write, file: &FileResult) -> io::Result<()> {
     let name = &file.file;
     if let Some(error) = &file.error {
-        writeln!(err, "{RED}error{RED:#}: {BOLD}{name}{BOLD:#}: {error}")?;
+        writeln!(err, "{RED}{}{RED:#}: {BOLD}{name}{BOLD:#}: {error}", t!(common.error))?;
     }
     let mut tell = |style: Style, word: &str, problem: &Problem| {
         writeln!(err, "{style}{word}{style:#}: {BOLD}{name}{BOLD:#}:{problem}")
     };
     for problem in &file.problems {
-        tell(RED, "error", problem)?;
+        tell(RED, t!(common.error), problem)?;
     }
     for warning in &file.warnings {
-        tell(YELLOW, "warning", warning)?;
+        tell(YELLOW, t!(common.warning), warning)?;
     }
     Ok(())
 }
@@ -42,11 +42,11 @@ fn failure(out: &mut dyn Write, file: &str, case: &CaseResult) -> io::Result<()>
     let report = &case.report;
     let line = report.line.map_or_else(String::new, |line| format!(":{line}"));
     let (document, name) = (report.document, &report.name);
-    writeln!(out, "{RED}FAILED{RED:#} {BOLD}{name}{BOLD:#} {DIM}({file}{line}, document {document}){DIM:#}")?;
+    writeln!(out, "{}", t!(policies.case_failed, RED, BOLD, case = name, DIM, file, line, document))?;
     let width = report.differences.iter().map(|difference| difference.key.len()).max().unwrap_or_default();
     for difference in &report.differences {
         let (key, expected, came) = (&difference.key, &difference.expected, &difference.came);
-        writeln!(out, "  {key:width$}  expected {GREEN}{expected}{GREEN:#}, got {RED}{came}{RED:#}")?;
+        writeln!(out, "  {key:width$}  {}", t!(policies.difference, GREEN, expected, RED, actual = came))?;
         for reason in &difference.why {
             writeln!(out, "  {:width$}  {DIM}{reason}{DIM:#}", "")?;
         }
@@ -57,9 +57,9 @@ fn failure(out: &mut dyn Write, file: &str, case: &CaseResult) -> io::Result<()>
 fn summary(out: &mut dyn Write, results: &Results) -> io::Result<()> {
     let Results { passed, failed, unreadable, .. } = results;
     let style = if results.exit_status() == 0 { GREEN } else { RED };
-    write!(out, "{style}{passed} passed, {failed} failed{style:#}")?;
+    write!(out, "{style}{}{style:#}", t!(policies.totals, passed, failed))?;
     if *unreadable > 0 {
-        write!(out, ", {} unreadable", count(*unreadable, "file"))?;
+        write!(out, ", {}", t!(policies.unreadable_files, count = *unreadable))?;
     }
     writeln!(out)
 }

@@ -9,46 +9,14 @@ use crate::output::{Output, json};
 use results::{FileResult, Results};
 use std::io;
 
-const EXAMPLE: &str = "\
-Example:
-  countersign policy test gates.yaml
-
-  with gates.yaml:
-    members:
-      ana: { teams: [sre] }
-      bo: { teams: [sre, platform] }
-    projects: { api: { environments: { production: {} } } }
-    policies:
-      - name: prod-gate
-        scope: environment
-        actions: [release.deploy]
-        quorum: { minApprovals: 1, requiredTeamIds: [sre] }
-    bindings:
-      - { policy: prod-gate, environment: api/production }
-    cases:
-      - name: a colleague from SRE is enough
-        request:
-          requester: ana
-          action: release.deploy
-          target: { project: api, environment: production }
-          at: 2026-01-05T17:00:00Z
-        reviews:
-          - { by: bo, verdict: approve, expect: recorded }
-        expect: { gate: pending, state: approved, eligible: [bo] }
-
-Exit status:
-  0  all cases passed
-  1  a case failed
-  2  a file can't be read. The other files were still tested";
-
 /// The arguments of `policy test`.
 #[derive(clap::Args)]
-#[command(after_help = EXAMPLE)]
+#[command(after_help = t!(help.policy_test_notes))]
 pub struct Args {
-    /// Policy test files (YAML or JSON). `-` reads standard input
+    #[arg(help = t!(help.policy_test_files))]
     #[arg(required = true, value_name = "FILE")]
     files: Vec<String>,
-    /// Output format
+    #[arg(help = t!(help.output))]
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
     output: Output,
 }

@@ -69,15 +69,15 @@ pub fn account_letter(news: &AccountNews, public_url: &str) -> Letter {
 
 fn subject(news: &AccountNews) -> String {
     let subject = match news {
-        AccountNews::PasswordReset { .. } => "Reset your Countersign password",
-        AccountNews::NoPassword { .. } => "You have no Countersign password",
-        AccountNews::PasswordChanged => "Your Countersign password was changed",
-        AccountNews::VerifyAddress { .. } => "Verify your email address for Countersign",
-        AccountNews::AddressTaken => "Your email address already has a Countersign account",
-        AccountNews::AddressChanged { .. } => "Your Countersign email address was changed",
-        AccountNews::NewLogin { .. } => "New login to Countersign",
-        AccountNews::SecondFactor { title, .. } => return format!("{title} in Countersign"),
-        AccountNews::Invitation { organization, .. } => return format!("Join {organization} on Countersign"),
+        AccountNews::PasswordReset { .. } => t!(account_email.reset_subject),
+        AccountNews::NoPassword { .. } => t!(account_email.no_password_subject),
+        AccountNews::PasswordChanged => t!(account_email.password_changed_subject),
+        AccountNews::VerifyAddress { .. } => t!(account_email.verify_subject),
+        AccountNews::AddressTaken => t!(account_email.address_taken_subject),
+        AccountNews::AddressChanged { .. } => t!(account_email.address_changed_subject),
+        AccountNews::NewLogin { .. } => t!(account_email.new_login_subject),
+        AccountNews::SecondFactor { title, .. } => return t!(account_email.second_factor_subject, title),
+        AccountNews::Invitation { organization, .. } => return t!(account_email.invitation_subject, organization),
     };
     subject.to_owned()
 }
@@ -94,84 +94,87 @@ fn sheet(news: &AccountNews, public_url: &str) -> Sheet {
         facts: Vec::new(),
         items: Vec::new(),
         more: 0,
-        link: ("Open Countersign", public_url.to_owned()),
+        link: (t!(account_email.open_product), public_url.to_owned()),
         because: String::new(),
         settings: None,
     };
     match news {
         AccountNews::PasswordReset { url } => Sheet {
-            title: "Reset your password".to_owned(),
-            says: "Choose a new password with this link. It works once, within an hour.".to_owned(),
-            link: ("Choose new password", url.clone()),
-            because: format!("{FORGOTTEN} If it wasn't you, ignore this email: your password stays the same."),
+            title: t!(account_email.reset_title).to_owned(),
+            says: t!(account_email.reset_text).to_owned(),
+            link: (t!(account_email.reset_button), url.clone()),
+            because: t!(account_email.reset_footer, forgot_footer = FORGOTTEN),
             ..sheet
         },
         AccountNews::NoPassword { provider } => Sheet {
-            title: "You have no password".to_owned(),
-            says: format!("You log in with {}, so there's no password to reset.", one_line(provider, LINE)),
-            link: ("Log in", page("/login")),
+            title: t!(account_email.no_password_title).to_owned(),
+            says: t!(account_email.no_password_text, provider = one_line(provider, LINE)),
+            link: (t!(account_email.log_in), page("/login")),
             because: FORGOTTEN.to_owned(),
             ..sheet
         },
         AccountNews::PasswordChanged => Sheet {
-            title: "Your password was changed".to_owned(),
-            says: "You're logged out on all other devices.".to_owned(),
-            why: Some("Wasn't you? Reset your password now.".to_owned()),
-            link: ("Reset password", page("/login/forgot-password")),
-            because: "You get this whenever your password changes.".to_owned(),
+            title: t!(account_email.password_changed_title).to_owned(),
+            says: t!(account_email.password_changed_text).to_owned(),
+            why: Some(t!(account_email.password_changed_warning).to_owned()),
+            link: (t!(account_email.password_changed_button), page("/login/forgot-password")),
+            because: t!(account_email.password_changed_footer).to_owned(),
             ..sheet
         },
         AccountNews::VerifyAddress { url } => Sheet {
-            title: "Verify your email address".to_owned(),
-            says: "Open this link to verify that this address is yours. It works once, within an hour.".to_owned(),
-            link: ("Verify email address", url.clone()),
+            title: t!(account_email.verify_title).to_owned(),
+            says: t!(account_email.verify_text).to_owned(),
+            link: (t!(account_email.verify_button), url.clone()),
             because: ENTERED.to_owned(),
             ..sheet
         },
         AccountNews::AddressTaken => Sheet {
-            title: "Your email address already has an account".to_owned(),
-            says: "Someone tried to use it for another account. An address can have only one.".to_owned(),
-            link: ("Log in", page("/login")),
+            title: t!(account_email.address_taken_title).to_owned(),
+            says: t!(account_email.address_taken_text).to_owned(),
+            link: (t!(account_email.log_in), page("/login")),
             because: ENTERED.to_owned(),
             ..sheet
         },
         AccountNews::AddressChanged { to } => Sheet {
-            title: "Your email address was changed".to_owned(),
-            says: format!("From now on you log in with {}.", one_line(to, LINE)),
-            why: Some("Wasn't you? Ask an admin of your organization for help now.".to_owned()),
-            because: "You get this because it was your address until now.".to_owned(),
+            title: t!(account_email.address_changed_title).to_owned(),
+            says: t!(account_email.address_changed_text, email = one_line(to, LINE)),
+            why: Some(t!(account_email.address_changed_warning).to_owned()),
+            because: t!(account_email.address_changed_footer).to_owned(),
             ..sheet
         },
         AccountNews::NewLogin { browser, address, at } => Sheet {
-            title: format!("New login with {}", one_line(browser, LINE)),
-            says: "Someone logged in to your account with a browser that you haven't used before.".to_owned(),
-            why: Some("Wasn't you? Log it out, and change your password.".to_owned()),
-            facts: vec![("Address", address.to_string()), ("When", instant_in_words(*at, Tz::UTC))],
-            link: ("See where you're logged in", page("/account#sessions")),
-            because: "You get this because you're emailed about new logins.".to_owned(),
-            settings: Some(("Turn this off", page("/account#new-logins"))),
+            title: t!(account_email.new_login_title, browser = one_line(browser, LINE)),
+            says: t!(account_email.new_login_text).to_owned(),
+            why: Some(t!(account_email.new_login_warning).to_owned()),
+            facts: vec![
+                (t!(account_email.new_login_ip_address), address.to_string()),
+                (t!(account_email.when), instant_in_words(*at, Tz::UTC)),
+            ],
+            link: (t!(account_email.new_login_button), page("/account#sessions")),
+            because: t!(account_email.new_login_footer).to_owned(),
+            settings: Some((t!(account_email.new_login_turn_off), page("/account#new-logins"))),
             ..sheet
         },
         AccountNews::SecondFactor { title, did, at } => Sheet {
             title: one_line(title, LINE),
-            says: format!("Someone {}.", one_line(did, LINE)),
-            why: Some("Wasn't you? Change your password, and remove what you don't know.".to_owned()),
-            facts: vec![("When", instant_in_words(*at, Tz::UTC))],
-            link: ("Open your account", page("/account#second-factor")),
-            because:
-                "You get this when your second factor changes, and when someone enters a recovery code or a wrong code."
-                    .to_owned(),
+            says: t!(account_email.second_factor_text, did = one_line(did, LINE)),
+            why: Some(t!(account_email.second_factor_warning).to_owned()),
+            facts: vec![(t!(account_email.when), instant_in_words(*at, Tz::UTC))],
+            link: (t!(account_email.second_factor_button), page("/account#second-factor")),
+            because: t!(account_email.second_factor_footer).to_owned(),
             ..sheet
         },
         AccountNews::Invitation { organization, by, url } => {
             let organization = one_line(organization, LINE);
             let by = by.as_ref().map(|by| one_line(by, LINE));
             Sheet {
-                title: format!("Join {organization}"),
-                says: by.map_or_else(|| "You're invited.".to_owned(), |by| format!("{by} invited you.")),
-                link: ("Accept invitation", url.clone()),
-                because: "The link works once, within 7 days. If you don't know who invited you, ignore this email."
-                    .to_owned(),
+                title: t!(account_email.invitation_title, organization),
+                says: by.map_or_else(
+                    || t!(account_email.invitation_text).to_owned(),
+                    |by| t!(account_email.invitation_text_by, inviter = by),
+                ),
+                link: (t!(account_email.invitation_button), url.clone()),
+                because: t!(account_email.invitation_footer).to_owned(),
                 from: Some(organization),
                 ..sheet
             }
@@ -180,8 +183,7 @@ fn sheet(news: &AccountNews, public_url: &str) -> Sheet {
 }
 
 /// Why a letter comes to someone who forgot their password.
-const FORGOTTEN: &str = "You get this because someone entered your email address on the login page.";
+const FORGOTTEN: &str = t!(account_email.forgot_footer);
 
 /// Why a letter comes to an address that someone wants to have.
-const ENTERED: &str = "You get this because someone entered this address in their Countersign account. If it wasn't you, \
-                       ignore this email.";
+const ENTERED: &str = t!(account_email.entered_footer);

@@ -52,7 +52,8 @@ pub(super) fn render(sheet: &Sheet) -> String {
     }
     push(sheet.items.iter().map(item).collect());
     if sheet.more > 0 {
-        push(format!("<p class=\"muted\" style=\"margin:16px 0;color:#5b6470\">And {} more.</p>\n", sheet.more));
+        let more = escaped(&t!(email.and_more, count = sheet.more));
+        push(format!("<p class=\"muted\" style=\"margin:16px 0;color:#5b6470\">{more}</p>\n"));
     }
     push(button(sheet.link.0, &sheet.link.1));
     let hazard = sheet.hazard.map(banner).unwrap_or_default();

@@ -13,7 +13,6 @@ use crate::brief::{Brief, SessionBrief};
 use governance::Timestamp;
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::MemberId;
-use governance::policy::quorum::count_of;
 use governance::request::StateName;
 use governance::visible::one_line;
 use governance::wire::accounts::OrganizationRef;
@@ -102,7 +101,7 @@ pub struct Letter {
 const SUBJECT_MOST: usize = 180;
 
 /// What stands above everything about break-glass.
-const BREAK_GLASS: &str = "BREAK-GLASS";
+const BREAK_GLASS: &str = t!(email.break_glass_banner);
 
 /// Composes a letter.
 pub fn letter(tidings: &Tidings, post: &Post<'_>) -> Letter {
@@ -132,7 +131,7 @@ fn subject(tidings: &Tidings) -> String {
             let about = session.as_ref().map_or_else(|| happening(event).to_owned(), |session| session.subject(event));
             (about, String::new())
         }
-        Tidings::Test => ("Test email from Countersign".to_owned(), String::new()),
+        Tidings::Test => (t!(email.test_subject).to_owned(), String::new()),
     };
     let about = one_line(&about, SUBJECT_MOST - number.len());
     format!("{about}{number}")
@@ -144,18 +143,18 @@ fn together(all: &[News]) -> String {
     let superseded = all.iter().filter(|news| waits(news) && news.superseded_by.is_some()).count();
     let wait = match superseded {
         0 => requests_wait(waiting),
-        superseded => format!("{} ({superseded} superseded)", requests_wait(waiting)),
+        superseded => t!(email.digest_superseded, waiting = requests_wait(waiting), count = superseded),
     };
     match (waiting, all.len() - waiting) {
-        (0, others) => format!("{} on your requests and reviews", count_of(others, "update")),
+        (0, others) => t!(email.digest_updates, count = others),
         (_, 0) => wait,
-        (_, others) => format!("{wait}, and {}", count_of(others, "other update")),
+        (_, others) => t!(email.digest_waiting_and_updates, waiting = wait, count = others),
     }
 }
 
 /// What an alert tells of, in a few words.
 fn happening(event: &EventView) -> &'static str {
-    event.kind.map_or("Unreadable event", EventKind::title)
+    event.kind.map_or(t!(brief.unreadable_event), EventKind::title)
 }
 
 /// Whether it tells of a delegation, which is no danger.
@@ -165,12 +164,11 @@ fn is_of_delegation(event: &EventView) -> bool {
 
 /// What to call an alert.
 fn alert_word(event: &EventView) -> &'static str {
-    if event.session.is_some() { BREAK_GLASS } else { "ALERT" }
+    if event.session.is_some() { BREAK_GLASS } else { t!(email.alert_banner) }
 }
 
 fn requests_wait(count: usize) -> String {
-    let need = if count == 1 { "needs" } else { "need" };
-    format!("{} {need} your approval", count_of(count, "request"))
+    t!(email.digest_waiting, count)
 }
 
 /// Whether the reader is still waited for.
@@ -181,7 +179,7 @@ fn waits(news: &News) -> bool {
 /// What the letter tells of, after the request's number: "#42 needs your approval, superseded by #60".
 fn title(news: &News) -> String {
     let newer = news.superseded_by.filter(|_| waits(news));
-    let newer = newer.map(|newer| format!(", superseded by #{newer}")).unwrap_or_default();
+    let newer = newer.map(|newer| t!(email.superseded_by, number = newer)).unwrap_or_default();
     format!("#{} {}{newer}", news.request.number, happened(news))
 }
 
@@ -192,13 +190,13 @@ fn happened(news: &News) -> &'static str {
     }
     let pending = news.request.state == StateName::Pending;
     match news.kind {
-        NotificationKind::Waiting if !news.handled => "needs your approval",
-        NotificationKind::Waiting => "no longer needs your approval",
-        NotificationKind::Escalated if news.handled => "no longer needs approval",
-        NotificationKind::Escalated if pending => "is still not approved",
-        NotificationKind::Expiring if pending => "expires soon",
-        NotificationKind::Lapsed if pending => "needs approval again",
-        NotificationKind::Commented => "has a new comment",
+        NotificationKind::Waiting if !news.handled => t!(email.needs_you),
+        NotificationKind::Waiting => t!(email.no_longer_needs_you),
+        NotificationKind::Escalated if news.handled => t!(email.no_longer_needs_approval),
+        NotificationKind::Escalated if pending => t!(email.still_not_approved),
+        NotificationKind::Expiring if pending => t!(email.expires_soon),
+        NotificationKind::Lapsed if pending => t!(email.needs_approval_again),
+        NotificationKind::Commented => t!(email.new_comment),
         NotificationKind::Escalated
         | NotificationKind::Expiring
         | NotificationKind::Lapsed

@@ -27,7 +27,7 @@ pub(super) const LINE: usize = 300;
 const CHANGES: usize = 10;
 
 /// The label of why a request was opened.
-pub(super) const REASON: &str = "Reason";
+pub(super) const REASON: &str = t!(email.reason);
 
 /// A letter without form.
 pub(super) struct Sheet {
@@ -66,7 +66,7 @@ pub(super) struct Item {
 }
 
 /// No decision is made by mail.
-const NO_DECISION: &str = "You can't approve by email. Open the request to decide.";
+const NO_DECISION: &str = t!(email.no_decision);
 
 impl Sheet {
     pub(super) fn of(tidings: &Tidings, post: &Post<'_>) -> Self {
@@ -80,18 +80,18 @@ impl Sheet {
             facts: Vec::new(),
             items: Vec::new(),
             more: 0,
-            link: ("Open Countersign", post.public_url.to_owned()),
+            link: (t!(brief.open_product), post.public_url.to_owned()),
             because: String::new(),
-            settings: Some(("Notification settings", post.preferences())),
+            settings: Some((t!(email.notification_settings), post.preferences())),
         };
         match tidings {
             Tidings::News(news) => sheet.news(news, post),
             Tidings::Digest(all) => sheet.digest(all, post),
             Tidings::Alert(alert) => sheet.alert(alert, post),
             Tidings::Test => Self {
-                title: "Email works".to_owned(),
-                says: "This is a test. No action needed.".to_owned(),
-                because: "You get this because you sent a test from the settings.".to_owned(),
+                title: t!(email.test_title).to_owned(),
+                says: t!(email.test_text).to_owned(),
+                because: t!(email.test_footer).to_owned(),
                 ..sheet
             },
         }
@@ -105,8 +105,8 @@ impl Sheet {
             why: news.why.as_deref().map(sentence),
             quote: news.text.as_deref().and_then(quoted).or_else(|| rejection(&news.request)),
             facts: facts(&news.request, post),
-            link: ("Open request", news.request.url.clone()),
-            because: format!("You get this because you chose “{}”. {NO_DECISION}", news.kind.title()),
+            link: (t!(brief.open_request), news.request.url.clone()),
+            because: t!(email.request_footer, setting = news.kind.title(), no_decision = NO_DECISION),
             ..self
         }
     }
@@ -120,19 +120,19 @@ impl Sheet {
         };
         Self {
             title: together(all),
-            says: "These updates came at the same time.".to_owned(),
+            says: t!(email.digest_text).to_owned(),
             items: all.iter().take(LISTED).map(item).collect(),
             more: all.len().saturating_sub(LISTED),
-            link: ("Open approvals", format!("{}/approvals", post.public_url)),
-            because: format!("You get this because you chose email notifications. {NO_DECISION}"),
+            link: (t!(email.digest_button), format!("{}/approvals", post.public_url)),
+            because: t!(email.digest_footer, no_decision = NO_DECISION),
             ..self
         }
     }
 
     fn alert(self, AlertNews { event, session, bypassed }: &AlertNews, post: &Post<'_>) -> Self {
-        let token = event.token.as_deref().map(|token| ("Through", format!("the API token {token}")));
-        let about = (event.request.is_some() || session.is_none()).then(|| ("About", event.subject.clone()));
-        let when = ("When", instant_in_words(event.at, post.zone));
+        let token = event.token.as_deref().map(|token| (t!(email.through), t!(email.through_token, token)));
+        let about = (event.request.is_some() || session.is_none()).then(|| (t!(brief.about), event.subject.clone()));
+        let when = (t!(email.when), instant_in_words(event.at, post.zone));
         let of_session = session.iter().flat_map(|session| session.facts(post.zone));
         // A request and the session under which it was let through each have their own.
         let text = event.text.as_deref().and_then(|text| quoted(&written(event.kind, text)));
@@ -140,19 +140,15 @@ impl Sheet {
             Some(request) => (None, quoted(&request.reason), text),
             None => (text, None, None),
         };
-        let of_request = of_request.map(|reason| ("Reason of the request", reason));
-        let why = why.map(|reason| ("Reason of the session", reason));
+        let of_request = of_request.map(|reason| (t!(email.request_reason), reason));
+        let why = why.map(|reason| (t!(email.session_reason), reason));
         let facts = about.into_iter().chain(of_request).chain(of_session).chain(why).chain(token).chain([when]);
         let link = match page(event, post.public_url) {
-            Some(url) if event.request.is_some() => ("Open request", url),
-            Some(url) => ("Open session", url),
-            None => ("Open alerts", format!("{}/notifications/alerts", post.public_url)),
+            Some(url) if event.request.is_some() => (t!(brief.open_request), url),
+            Some(url) => (t!(brief.open_session), url),
+            None => (t!(email.open_alerts), format!("{}/notifications/alerts", post.public_url)),
         };
-        let because = if is_of_delegation(event) {
-            "You get this because it's about your approvals, or those you can give for someone else. It can't be turned off."
-        } else {
-            "You get this because it's a security alert. Alerts come at any hour and can't be turned off."
-        };
+        let because = if is_of_delegation(event) { t!(email.delegation_footer) } else { t!(email.alert_footer) };
         Self {
             hazard: Some(alert_word(event)).filter(|_| !is_of_delegation(event)),
             title: happening(event).to_owned(),
@@ -174,13 +170,13 @@ fn facts(request: &Brief, post: &Post<'_>) -> Vec<(&'static str, String)> {
     let facts = [
         quoted(&request.reason).map(|reason| (REASON, reason)),
         request.payload.as_ref().map(payload),
-        missing.map(|missing| ("Still needed", one_line(&missing, 4 * LINE))),
-        approved.map(|by| fact("Approved by", by)),
-        Some(fact("Requested by", request.who())),
-        Some(fact("Action", format!("{} ({})", request.action_name, request.action.key()))),
-        Some(fact("Target", request.target.clone())),
-        Some(fact("Risk", request.risk.word().to_owned())),
-        request.time_left(post.now, post.zone).map(|left| fact("Time left", left)),
+        missing.map(|missing| (t!(email.still_needed), one_line(&missing, 4 * LINE))),
+        approved.map(|by| fact(t!(brief.approved_by), by)),
+        Some(fact(t!(brief.requested_by), request.who())),
+        Some(fact(t!(brief.action), format!("{} ({})", request.action_name, request.action.key()))),
+        Some(fact(t!(brief.target), request.target.clone())),
+        Some(fact(t!(brief.risk), request.risk.word().to_owned())),
+        request.time_left(post.now, post.zone).map(|left| fact(t!(email.time_left), left)),
     ];
     facts.into_iter().flatten().collect()
 }
@@ -188,22 +184,23 @@ fn facts(request: &Brief, post: &Post<'_>) -> Vec<(&'static str, String)> {
 /// What is asked for besides: the session, or the changes, a line each.
 fn payload(payload: &PayloadBrief) -> (&'static str, String) {
     match payload {
-        PayloadBrief::Session(session) => ("Session", one_line(&session.in_words(), 2 * LINE)),
+        PayloadBrief::Session(session) => (t!(brief.session), one_line(&session.in_words(), 2 * LINE)),
         PayloadBrief::Changes(lines) => {
             let told = lines.iter().take(CHANGES).map(|line| one_line(line, 2 * LINE));
             let more = lines.len().saturating_sub(CHANGES);
-            let more = (more > 0).then(|| format!("And {more} more."));
-            ("Changes", told.chain(more).collect::<Vec<_>>().join("\n"))
+            let more = (more > 0).then(|| t!(email.and_more, count = more));
+            (t!(email.changes), told.chain(more).collect::<Vec<_>>().join("\n"))
         }
         PayloadBrief::Difference(lines) => {
-            ("Changes", lines.iter().map(|line| one_line(line, LINE)).collect::<Vec<_>>().join("\n"))
+            (t!(email.changes), lines.iter().map(|line| one_line(line, LINE)).collect::<Vec<_>>().join("\n"))
         }
     }
 }
 
 /// A fact on one line of bounded length, but for reasons, which are quoted.
 fn short((label, fact): (&'static str, String)) -> (&'static str, String) {
-    if label.starts_with("Reason") { (label, fact) } else { (label, one_line(&fact, LINE)) }
+    let is_reason = [t!(email.request_reason), t!(email.session_reason)].contains(&label);
+    if is_reason { (label, fact) } else { (label, one_line(&fact, LINE)) }
 }
 
 /// What a digest tells of a request besides: why the reader hears of it, what was said of its end or the reason that it
@@ -214,9 +211,9 @@ fn glimpse(news: &News, post: &Post<'_>) -> Vec<String> {
         let first = text.lines().map(|line| one_line(line, GLIMPSED)).find(|line| !line.is_empty());
         first.map(|line| format!("{label}: {line}"))
     };
-    let said = news.text.clone().or_else(|| rejection(request)).and_then(|text| begins("Said", &text));
-    let risk = format!("Risk: {}", request.risk.word());
-    let left = request.time_left(post.now, post.zone).map(|left| format!(". Time left: {left}"));
+    let said = news.text.clone().or_else(|| rejection(request)).and_then(|text| begins(t!(email.digest_said), &text));
+    let risk = t!(email.digest_risk, risk = request.risk.word());
+    let left = request.time_left(post.now, post.zone).map(|left| t!(email.digest_time_left, left));
     let risk = one_line(&format!("{risk}{}", left.unwrap_or_default()), LINE);
     let payload = request.payload.iter().flat_map(|asked| {
         let (label, told) = payload(asked);

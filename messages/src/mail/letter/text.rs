@@ -24,11 +24,14 @@ pub(super) fn render(sheet: &Sheet) -> String {
     }
     parts.extend(sheet.items.iter().map(item));
     if sheet.more > 0 {
-        parts.push(format!("And {} more.", sheet.more));
+        parts.push(t!(email.and_more, count = sheet.more));
     }
     let (label, url) = &sheet.link;
     parts.push(format!("{label}: {url}"));
-    let from = sheet.from.as_ref().map_or_else(|| PRODUCT.to_owned(), |name| format!("{name} on {PRODUCT}"));
+    let from = sheet
+        .from
+        .as_ref()
+        .map_or_else(|| PRODUCT.to_owned(), |name| t!(email.sender, organization = name, product = PRODUCT));
     let settings = sheet.settings.as_ref().map(|(label, url)| format!("\n{label}: {url}")).unwrap_or_default();
     parts.push(format!("-- \n{from}. {}{settings}", sheet.because));
     format!("{}\n", parts.join("\n\n"))

@@ -10,10 +10,10 @@ pub fn answer(status: u16, retry_after: Option<&str>, body: &[u8], now: Timestam
     let told = || word.map(|word| format!(" ({word})")).unwrap_or_default();
     match status {
         403 | 404 | 410 => {
-            let because = word.and_then(because).unwrap_or("it takes no more messages at this address");
-            Outcome::Gone { says: format!("the receiver answered {status}{}: {because}", told()) }
+            let because = word.and_then(because).unwrap_or(t!(webhooks.slack_other_reason));
+            Outcome::Gone { says: t!(webhooks.slack_gone, status, code = told(), reason = because) }
         }
-        400 => Outcome::Failed { says: format!("the receiver answered 400{}", told()), wait: None },
+        400 => Outcome::Failed { says: t!(webhooks.slack_bad_request, code = told()), wait: None },
         _ => Outcome::of_answer(status, retry_after, now),
     }
 }
@@ -28,12 +28,12 @@ fn word(body: &[u8]) -> Option<&str> {
 /// What a word means (Slack, "Sending messages using incoming webhooks").
 fn because(word: &str) -> Option<&'static str> {
     Some(match word {
-        "no_service" | "no_service_id" | "invalid_token" => "the webhook was removed or switched off there",
-        "channel_is_archived" => "the channel is archived",
-        "channel_not_found" => "the channel is no more",
-        "no_team" | "team_disabled" => "the workspace is no more",
-        "action_prohibited" | "posting_to_general_channel_denied" => "an administrator there does not allow it",
-        "user_not_found" => "who made the webhook there has left",
+        "no_service" | "no_service_id" | "invalid_token" => t!(webhooks.slack_webhook_removed),
+        "channel_is_archived" => t!(webhooks.slack_channel_archived),
+        "channel_not_found" => t!(webhooks.slack_channel_missing),
+        "no_team" | "team_disabled" => t!(webhooks.slack_workspace_missing),
+        "action_prohibited" | "posting_to_general_channel_denied" => t!(webhooks.slack_prohibited),
+        "user_not_found" => t!(webhooks.slack_creator_left),
         _ => return None,
     })
 }

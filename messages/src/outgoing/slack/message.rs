@@ -51,19 +51,19 @@ pub fn message(
     let mut blocks = vec![header(&title), section(&says(event))];
     blocks.extend(said.into_iter().flat_map(|said| quoted(None, said)));
     let reason = request.map(|request| request.reason.as_str()).filter(|reason| !reason.is_empty());
-    blocks.extend(reason.into_iter().flat_map(|reason| quoted(Some("*Reason*"), reason)));
+    blocks.extend(reason.into_iter().flat_map(|reason| quoted(Some(t!(chat.reason)), reason)));
     blocks.extend(request.and_then(changes));
     if let Some(request) = request.filter(|request| !request.missing.is_empty()) {
         let missing = listed(Need::in_words(&request.missing).into_iter(), NEED);
-        blocks.push(section(&format!("*Still needed*\n{}", cut(&missing, SECTION - 20))));
+        blocks.push(section(&t!(chat.still_needed, approvals = cut(&missing, SECTION - 20))));
     }
     blocks.extend(request.map(of_request));
     blocks.extend(session.map(|session| fields(session.facts(zone))));
     if request.is_none() && session.is_none() && !event.subject.is_empty() {
-        blocks.push(section(&field("About", &event.subject)));
+        blocks.push(section(&field(t!(brief.about), &event.subject)));
     }
     blocks.push(context(event.at, request, organization, zone));
-    let words = if request.is_some() { "Open request" } else { "Open session" };
+    let words = if request.is_some() { t!(brief.open_request) } else { t!(brief.open_session) };
     let link = page(event, public_url).map(|url| link(words, &url));
     blocks.extend(link.as_deref().map(section));
     let more = Some(in_short(event, request, said)).filter(|more| !more.is_empty());
@@ -73,18 +73,18 @@ pub fn message(
 
 /// The message of a test.
 pub fn test_message(webhook: &str, organization: &OrganizationRef, public_url: &str, chat: Chat) -> Value {
-    let text = line(&format!("Countersign of {} can post here as {webhook}.", organization.name), PLAIN);
-    let link = link("Open Countersign", public_url);
-    let blocks = vec![header("Test message"), section(&format!("{text} No action needed.")), section(&link)];
+    let text = line(&t!(chat.test_text, organization = organization.name, webhook), PLAIN);
+    let link = link(t!(brief.open_product), public_url);
+    let blocks = vec![header(t!(chat.test_title)), section(&t!(chat.test_body, text)), section(&link)];
     posted(chat, &text, Some(&link), blocks)
 }
 
 /// What it is about, in a line that tells it from all others: "#42 needs approval: Deploy api / production".
 fn title(event: &EventView, request: Option<&Brief>, session: Option<&SessionBrief>, zone: Tz) -> String {
-    let Some(kind) = event.kind else { return format!("Unreadable event: {}", event.subject) };
+    let Some(kind) = event.kind else { return t!(chat.unreadable_event, subject = event.subject) };
     // Whoever reads nothing else must not take it for something usual.
     let asked = request.is_some_and(Brief::asks_for_session);
-    let hazard = if event.session.is_some() || asked { "⚠ BREAK-GLASS: " } else { "" };
+    let hazard = if event.session.is_some() || asked { t!(chat.break_glass_prefix) } else { "" };
     let Some(request) = request else {
         return match session {
             Some(session) => format!("{hazard}{}", session.headline(event, zone)),
@@ -99,11 +99,11 @@ fn title(event: &EventView, request: Option<&Brief>, session: Option<&SessionBri
             let (who, number, what) = (event.headline(), request.number, request.headline());
             return format!("{hazard}{who}{} #{number}{} {what}", joints.0, joints.1);
         }
-        EventKind::RequestOpened if request.missing.is_empty() => "was opened".to_owned(),
-        EventKind::RequestOpened => "needs approval".to_owned(),
-        EventKind::RequestReopened => "needs approval again".to_owned(),
-        EventKind::RequestEscalated => "was escalated".to_owned(),
-        EventKind::RequestNudged | EventKind::RequestReminded => "still needs approval".to_owned(),
+        EventKind::RequestOpened if request.missing.is_empty() => t!(chat.opened).to_owned(),
+        EventKind::RequestOpened => t!(chat.needs_approval).to_owned(),
+        EventKind::RequestReopened => t!(chat.needs_approval_again).to_owned(),
+        EventKind::RequestEscalated => t!(chat.escalated).to_owned(),
+        EventKind::RequestNudged | EventKind::RequestReminded => t!(chat.still_needs_approval).to_owned(),
         other => match other.brings() {
             Some(state) => state.phrase().to_owned(),
             None => format!("({})", other.title().to_lowercase()),
@@ -130,7 +130,7 @@ fn said(event: &EventView, request: Option<&Brief>) -> Option<String> {
 fn says(event: &EventView) -> String {
     let who = line(&event.who(), 200);
     let by = match &event.token {
-        Some(token) => format!("*{who}* (API token {})", line(token, 200)),
+        Some(token) => t!(chat.actor_with_token, name = who, token = line(token, 200)),
         None => format!("*{who}*"),
     };
     format!("{by} {}", fitted(&event.sentence, SECTION - 500))
@@ -143,18 +143,25 @@ fn in_short(event: &EventView, request: Option<&Brief>, said: Option<&str>) -> S
             let (who, risk, reason) = (request.who(), request.risk.word(), &request.reason);
             match &request.payload {
                 Some(PayloadBrief::Session(session)) => {
-                    format!("{} for {}, requested by {who} ({risk} risk): {reason}", session.actions, session.length)
+                    t!(
+                        chat.short_session,
+                        actions = session.actions,
+                        duration = session.length,
+                        requester = who,
+                        risk,
+                        reason
+                    )
                 }
                 Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) => {
                     let lines = lines.iter().map(|line| cut(line, CHANGE)).collect::<Vec<_>>().join("; ");
-                    let reason = if reason.is_empty() { String::new() } else { format!(". Reason: {reason}") };
-                    format!("requested by {who} ({risk} risk): {lines}{reason}")
+                    let reason = if reason.is_empty() { String::new() } else { t!(chat.short_reason, reason) };
+                    t!(chat.short_changes, requester = who, risk, changes = lines, reason)
                 }
-                None => format!("requested by {who} ({risk} risk): {reason}"),
+                None => t!(chat.short_request, requester = who, risk, reason),
             }
         }
         (Some(EventKind::RequestApproved), Some(request)) if !request.approved_by.is_empty() => {
-            format!("approved by {}", request.approved_by.join(", "))
+            t!(chat.short_approved, approvers = request.approved_by.join(", "))
         }
         // The title says who did what.
         (Some(EventKind::RequestReviewed), Some(_)) => said.unwrap_or_default().to_owned(),
@@ -173,15 +180,15 @@ fn posted(chat: Chat, line: &str, link: Option<&str>, blocks: Vec<Value>) -> Val
 }
 
 fn of_request(request: &Brief) -> Value {
-    let approved = (!request.approved_by.is_empty()).then(|| ("Approved by", request.approved_by.join(", ")));
+    let approved = (!request.approved_by.is_empty()).then(|| (t!(brief.approved_by), request.approved_by.join(", ")));
     let each = [
-        ("Requested by", request.who()),
-        ("Action", format!("{} ({})", request.action_name, request.action.key())),
-        ("Target", request.target.clone()),
-        ("Risk", request.risk.word().to_owned()),
+        (t!(brief.requested_by), request.who()),
+        (t!(brief.action), format!("{} ({})", request.action_name, request.action.key())),
+        (t!(brief.target), request.target.clone()),
+        (t!(brief.risk), request.risk.word().to_owned()),
     ];
     let session = match &request.payload {
-        Some(PayloadBrief::Session(session)) => Some(("Session", session.in_words())),
+        Some(PayloadBrief::Session(session)) => Some((t!(brief.session), session.in_words())),
         _ => None,
     };
     fields(each.into_iter().chain(session).chain(approved))
@@ -191,9 +198,9 @@ fn of_request(request: &Brief) -> Value {
 fn changes(request: &Brief) -> Option<Value> {
     let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload else { return None };
     let more = lines.len().saturating_sub(CHANGES);
-    let more = (more > 0).then(|| format!("and {more} more"));
+    let more = (more > 0).then(|| t!(chat.and_more, count = more));
     let told = listed(lines.iter().take(CHANGES).cloned().chain(more), CHANGE);
-    Some(section(&format!("*Changes*\n{told}")))
+    Some(section(&t!(chat.changes, changes = told)))
 }
 
 /// A list, of lines of at most so many characters.
@@ -214,7 +221,7 @@ fn field(label: &str, text: &str) -> String {
 fn context(at: Timestamp, request: Option<&Brief>, organization: &OrganizationRef, zone: Tz) -> Value {
     let mut says = vec![line(&organization.name, 200), instant_in_words(at, zone)];
     if let Some(ends) = request.and_then(|request| request.ends_at) {
-        says.push(format!("expires on {}", instant_in_words(ends, zone)));
+        says.push(t!(chat.expires_on, when = instant_in_words(ends, zone)));
     }
     json!({ "type": "context", "elements": [{ "type": "mrkdwn", "text": says.join("  ·  ") }] })
 }

@@ -2,6 +2,7 @@
 
 use governance::wire::audit::{VerificationStatus, VerificationView};
 use leptos::prelude::*;
+use words::view;
 
 use crate::form;
 use crate::kit::{Button, Code, Form, Glyph, Icon, Notice, Size, Tone};
@@ -13,18 +14,17 @@ use crate::server_functions::audit::VerifyLog;
 pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
     let verify = view! {
         <Form action={form::action::<VerifyLog>()} bare=true>
-            <Button size=Size::Small icon=Glyph::RotateCcw>"Verify now"</Button>
+            <Button size=Size::Small icon=Glyph::RotateCcw>{t!(audit.verify)}</Button>
         </Form>
     };
     let signed = known.checkpoint.as_ref().map(|signed| {
-        view! { <span>{format!("Signed up to #{}, ", signed.sequence)} {moment.distance(signed.at)}</span> }
+        view! { <span>{t!(audit.signed_up_to, number = signed.sequence)} {moment.distance(signed.at)}</span> }
     });
-    let checked = known.checked_at.map(|at| view! { <span>"Checked " {moment.distance(at)}</span> });
+    let checked = known.checked_at.map(|at| view! { <span>{rich!(audit.checked, when = moment.distance(at))}</span> });
     let key = known.key.clone().map(|key| {
         view! {
             <span>
-                "Key " <Code>{key}</Code> " "
-                <a class="link" href="/api/v1/audit-events/key.pem" download="countersign-audit.pem">"Download (PEM)"</a>
+                {rich!(audit.key, key = <Code>{key}</Code>, link = <a class="link" href="/api/v1/audit-events/key.pem" download="countersign-audit.pem">{t!(audit.download_key)}</a>)}
             </span>
         }
     });
@@ -32,38 +32,36 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
         view! {
             <span class="status tone-danger">
                 <Icon glyph=Glyph::TriangleAlert />
-                <span>{format!("Nothing is signed: {why}")}</span>
+                <span>{t!(audit.unsigned, reason = why)}</span>
             </span>
         }
     });
     match (known.status, known.fault) {
         (VerificationStatus::Broken, Some(fault)) => {
-            let found = known.found_at.map(|at| view! { " Found " {moment.distance(at)} "." });
+            let found = known.found_at.map(|at| view! { {rich!(audit.broken_found, when = moment.distance(at))} });
             let sequence = fault.sequence;
             let holds = match known.verified {
-                0 => "No events are verified.".to_owned(),
+                0 => t!(audit.none_verified).to_owned(),
                 last => {
-                    format!("Events up to #{last} are verified. Later events are not.")
+                    t!(audit.verified_up_to, number = last)
                 }
             };
             // The newest on that page is the event itself, or where it is gone, the one before.
             let there = format!("/audit?after={}#event-{sequence}", sequence.saturating_add(1));
             view! {
-                <Notice tone=Tone::Danger title=format!("Not intact: the audit log was changed from #{sequence} on")>
+                <Notice tone=Tone::Danger title=t!(audit.broken_title, number = sequence)>
                     <div class="grid gap-2">
                         <p>{fault.says} "." {found} " " {holds}</p>
-                        <p class="font-semibold">"What to do"</p>
+                        <p class="font-semibold">{t!(audit.advice_title)}</p>
                         <ol class="list-decimal ps-5 grid gap-1">
-                            <li><a class="link" href=there>{format!("Check #{sequence} and the events before it")}</a></li>
+                            <li><a class="link" href=there>{t!(audit.advice_check, number = sequence)}</a></li>
                             {known.advice.map(|advice| view! { <li>{advice} "."</li> })}
-                            <li>"Back up the database as it is. Then find out who had write access."</li>
+                            <li>{t!(audit.advice_back_up)}</li>
                             <li>
-                                "Export the log (JSONL). Verify it on another computer, with the key and an earlier \
-                                 export: "
-                                <Code>"countersign audit verify --public-key … --witness …"</Code>
+                                {rich!(audit.advice_export, command = <Code>"countersign audit verify --public-key … --witness …"</Code>)}
                             </li>
                         </ol>
-                        <p>"Countersign keeps working. Earlier entries are still verified."</p>
+                        <p>{t!(audit.keeps_working)}</p>
                         {unsigned}
                         <div class="actions">{verify} {key}</div>
                     </div>
@@ -73,7 +71,7 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
         }
         (VerificationStatus::Unverified, _) | (VerificationStatus::Broken, None) => view! {
             <div class="audit-status">
-                <span class="status tone-neutral"><Icon glyph=Glyph::Clock /> <span>"Not verified yet"</span></span>
+                <span class="status tone-neutral"><Icon glyph=Glyph::Clock /> <span>{t!(audit.not_verified)}</span></span>
                 {unsigned} {verify}
             </div>
         }
@@ -82,7 +80,7 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
             <div class="audit-status">
                 <span class="status tone-ok">
                     <Icon glyph=Glyph::ShieldCheck />
-                    <span>{format!("Intact: {} events verified", known.verified)}</span>
+                    <span>{t!(audit.intact, count = known.verified)}</span>
                 </span>
                 {unsigned} {checked} {signed} {verify}
             </div>

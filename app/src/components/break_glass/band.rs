@@ -1,6 +1,7 @@
 //! The hazard band.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Glyph, Icon, classes};
 
@@ -28,7 +29,7 @@ pub fn HazardBand(
         <div role="group" class=classes(&["hazard", &class]) aria-labelledby=labelled_by>
             <div class="hazard-band">
                 <Icon glyph=Glyph::Siren class="icon-lg" />
-                <h3 class="hazard-word" id=id>"Break-glass"</h3>
+                <h3 class="hazard-word" id=id>{t!(break_glass.title)}</h3>
                 <div class="hazard-says" id=says_id>{says}</div>
                 {actions.map(|actions| view! { <div class="hazard-actions">{actions}</div> })}
             </div>

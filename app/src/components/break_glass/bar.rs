@@ -4,6 +4,7 @@ use chrono::TimeDelta;
 use governance::Timestamp;
 use leptos::prelude::*;
 use service::break_glass::{Mine, Other};
+use words::view;
 
 use crate::components::requests::visible::visible;
 use crate::kit::{Glyph, Icon, LinkButton, Size};
@@ -19,22 +20,22 @@ pub fn SessionBar(
     let left = seconds_left(session.ends_at - session.now);
     let ends = clock(session.ends_at, moment);
     view! {
-        <section class="hazard-bar" aria-label="Your break-glass session">
+        <section class="hazard-bar" aria-label=t!(break_glass.bar_label)>
             <p class="hazard-bar-says">
                 <Icon glyph=Glyph::Siren />
-                <strong>"Break-glass"</strong>
+                <strong>{t!(break_glass.title)}</strong>
                 <span>
-                    <count-down class="countdown" role="timer" seconds=left over="Your break-glass session has ended">
+                    <count-down class="countdown" role="timer" seconds=left over=t!(break_glass.bar_ended)>
                         {words(left)}
                     </count-down>
-                    <span class="hazard-bar-ends">{format!(" left, until {ends}")}</span>
+                    <span class="hazard-bar-ends">{t!(break_glass.time_left, time = ends)}</span>
                 </span>
-                <span class="hazard-bar-note">"Everything you do is logged."</span>
+                <span class="hazard-bar-note">{t!(break_glass.bar_note)}</span>
             </p>
             <div class="hazard-bar-acts">
-                <LinkButton href=format!("/break-glass/{}", session.id) size=Size::Small>"Session"</LinkButton>
+                <LinkButton href=format!("/break-glass/{}", session.id) size=Size::Small>{t!(break_glass.view_session)}</LinkButton>
                 // Its page asks whether that is meant.
-                <LinkButton href=format!("/break-glass/{}?end=ask", session.id) size=Size::Small icon=Glyph::X>"End now…"</LinkButton>
+                <LinkButton href=format!("/break-glass/{}?end=ask", session.id) size=Size::Small icon=Glyph::X>{t!(break_glass.end_now)}</LinkButton>
             </div>
         </section>
     }
@@ -53,12 +54,12 @@ pub fn SessionsLine(
         let ends = clock(session.ends_at, moment);
         let href = format!("/break-glass/{}", session.id);
         let comma = (number + 1 < count).then_some(", ");
-        view! { <span><a class="link" href=href><bdi>{name}</bdi></a>{format!(" until {ends}")}{comma}</span> " " }
+        view! { <span><a class="link" href=href><bdi>{name}</bdi></a>{t!(break_glass.others_until, time = ends)}{comma}</span> " " }
     };
     view! {
-        <section class="hazard-line" aria-label="Active break-glass sessions">
+        <section class="hazard-line" aria-label=t!(break_glass.others_label)>
             <Icon glyph=Glyph::Siren />
-            <p><strong>"Break-glass is active: "</strong>{sessions.into_iter().enumerate().map(one).collect_view()}</p>
+            <p><strong>{t!(break_glass.others_active)}</strong>{sessions.into_iter().enumerate().map(one).collect_view()}</p>
         </section>
     }
 }

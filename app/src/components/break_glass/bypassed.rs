@@ -14,14 +14,16 @@ pub fn BypassedList(bypassed: Vec<BypassedView>) -> impl IntoView {
     let items = bypassed.into_iter().flat_map(|bypassed| {
         let when = match bypassed.step {
             BypassStep::Opening => "",
-            BypassStep::Claim => ", at the claim",
+            BypassStep::Claim => t!(break_glass.skipped_at_claim),
         };
-        let policies =
-            bypassed.policies.into_iter().map(|policy| format!("{} (version {})", policy.name, policy.version));
+        let policies = bypassed
+            .policies
+            .into_iter()
+            .map(|policy| t!(break_glass.skipped_policy, policy = policy.name, version = policy.version));
         let freezes = bypassed.freezes.into_iter().map(|freeze| {
             let (environment, because) = frozen(&freeze);
             let because = because.map(|because| format!(": {}", one_line(because))).unwrap_or_default();
-            format!("Freeze of {environment}{because}")
+            t!(break_glass.skipped_freeze, environment, reason = because)
         });
         policies
             .chain(freezes)

@@ -3,6 +3,7 @@
 use governance::wire::break_glass::SessionView;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::markdown;
 use crate::components::requests::marks::headline;
@@ -22,31 +23,28 @@ pub fn EndForm(
 ) -> impl IntoView {
     let form = form::of::<RevokeSession>();
     let lapses = if lapsing.is_empty() {
-        view! { <p class="text-muted">"Running requests continue."</p> }.into_any()
+        view! { <p class="text-muted">{t!(break_glass_session.running_continue)}</p> }.into_any()
     } else {
-        let says = match lapsing.len() {
-            1 => "This approved request hasn't run yet. Its approval ends too:".to_owned(),
-            many => format!("These {many} approved requests haven't run yet. Their approvals end too:"),
-        };
+        let says = t!(break_glass_session.approvals_end, count = lapsing.len());
         let items = lapsing.into_iter().map(|request| {
             let says = format!("#{} {}", request.number, headline(&request));
             view! { <li><a class="link" href=format!("/approvals/{}", request.id)>{says}</a></li> }
         });
-        view! { <p>{says}</p> <ul class="list-disc ps-5">{items.collect_view()}</ul> <p class="text-muted">"Running requests continue."</p> }
+        view! { <p>{says}</p> <ul class="list-disc ps-5">{items.collect_view()}</ul> <p class="text-muted">{t!(break_glass_session.running_continue)}</p> }
             .into_any()
     };
     view! {
-        <p class="text-muted">"Policies and freezes apply again."</p>
+        <p class="text-muted">{t!(break_glass_session.end_text)}</p>
         {lapses}
         <Form action={form::action::<RevokeSession>()}>
             <input type="hidden" name="session" value=session.id.to_string() />
             <input type="hidden" name="confirmed" value="true" />
-            <Field name="reason" id="revoke-reason" label="Why" hint=format!("Optional. {}", markdown::HINT) error=form.error("reason")>
+            <Field name="reason" id="revoke-reason" label=t!(break_glass_session.end_reason_label) hint=t!(break_glass_session.end_reason_hint, markdown_hint = markdown::HINT) error=form.error("reason")>
                 <TextArea rows=2 value=form.value("reason", "") />
             </Field>
             <div class="dialog-footer">
                 {keep}
-                <Button variant=Variant::Danger>{format!("End the session of {}", visible(&session.holder.name).0)}</Button>
+                <Button variant=Variant::Danger>{t!(break_glass_session.end_confirm, name = visible(&session.holder.name).0)}</Button>
             </div>
         </Form>
     }

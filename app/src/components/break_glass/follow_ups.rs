@@ -3,6 +3,7 @@
 use governance::time::day_in_words;
 use governance::wire::break_glass::FollowUpView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::markdown::{self, Markdown};
 use crate::components::requests::visible::visible;
@@ -16,19 +17,19 @@ use crate::server_functions::break_glass::FinishFollowUp;
 pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView {
     let item = move |follow_up: FollowUpView| {
         let state = match (&follow_up.done_at, follow_up.overdue) {
-            (Some(_), _) => view! { <Badge tone=Tone::Ok icon=Glyph::CircleCheck>"Done"</Badge> }.into_any(),
-            (None, true) => view! { <Badge tone=Tone::Danger icon=Glyph::TriangleAlert>"Overdue"</Badge> }.into_any(),
-            (None, false) => view! { <Badge icon=Glyph::Clock>"Open"</Badge> }.into_any(),
+            (Some(_), _) => view! { <Badge tone=Tone::Ok icon=Glyph::CircleCheck>{t!(break_glass_session.follow_up_done)}</Badge> }.into_any(),
+            (None, true) => view! { <Badge tone=Tone::Danger icon=Glyph::TriangleAlert>{t!(break_glass_session.follow_up_overdue)}</Badge> }.into_any(),
+            (None, false) => view! { <Badge icon=Glyph::Clock>{t!(break_glass_session.follow_up_open)}</Badge> }.into_any(),
         };
         let done = follow_up.done_at.zip(follow_up.done_by.clone()).map(|(at, by)| {
-            view! { <span>{format!("done by {} ", by.name)} {moment.distance(at)}</span> }
+            view! { <span>{t!(break_glass_session.follow_up_done_by, name = by.name)} {moment.distance(at)}</span> }
         });
         let finish = follow_up.can_finish.then(|| {
-            let label = format!("Report as done: {}", markdown::plain(&follow_up.what));
+            let label = t!(break_glass_session.finish_follow_up_label, follow_up = markdown::plain(&follow_up.what));
             view! {
                 <Form action={form::action::<FinishFollowUp>()} bare=true>
                     <input type="hidden" name="follow_up" value=follow_up.id.to_string() />
-                    <Button size=Size::Small icon=Glyph::Check attr:aria-label=label>"Done"</Button>
+                    <Button size=Size::Small icon=Glyph::Check attr:aria-label=label>{t!(break_glass_session.finish_follow_up)}</Button>
                 </Form>
             }
         });
@@ -38,7 +39,7 @@ pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView
                     <Markdown text=follow_up.what />
                     <p class="row-meta">
                         <span>{visible(&follow_up.owner.name).0}</span>
-                        <span>{format!("by {}", day_in_words(follow_up.due))}</span>
+                        <span>{t!(break_glass_session.follow_up_due, day = day_in_words(follow_up.due))}</span>
                         {done}
                     </p>
                 </div>
@@ -53,12 +54,12 @@ pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView
 pub fn open_follow_ups(follow_ups: &[FollowUpView]) -> Option<AnyView> {
     let open = follow_ups.iter().filter(|asked| asked.done_at.is_none()).count();
     let overdue = follow_ups.iter().filter(|asked| asked.overdue).count();
-    let says = if open == 1 { "1 open follow-up".to_owned() } else { format!("{open} open follow-ups") };
+    let says = t!(break_glass.open_follow_ups, count = open);
     match (open, overdue) {
         (0, _) => None,
         (_, 0) => Some(says.into_any()),
         (_, overdue) => {
-            let overdue = format!("{says}, {overdue} overdue");
+            let overdue = t!(break_glass.overdue_follow_ups, open_follow_ups = says, overdue);
             Some(view! { <Badge plain=true tone=Tone::Danger icon=Glyph::TriangleAlert>{overdue}</Badge> }.into_any())
         }
     }

@@ -1,36 +1,40 @@
 //! The organization's limits for break-glass.
 
-use governance::policy::quorum::count_of;
 use governance::wire::break_glass::LimitsBody;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::{self, Typed};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Fact, Facts, Field, Form, FormRow, NumberInput, Variant};
 use crate::server_functions::break_glass::SetLimits;
 
-const DESCRIPTION: &str = "Limits for skipping approvals and freezes in an emergency.";
+const DESCRIPTION: &str = t!(break_glass_limits.description);
 
 /// The limits, for those who may not change them.
 #[component]
 pub fn LimitsCard(limits: LimitsBody) -> impl IntoView {
-    let minutes = |minutes: i64| count_of(usize::try_from(minutes).unwrap_or_default(), "minute");
-    let pause = if limits.pause_minutes == 0 { "None".to_owned() } else { minutes(limits.pause_minutes) };
-    let overdue = if limits.review_blocks { "Block that member's next session" } else { "Shown to everyone" };
+    let pause = if limits.pause_minutes == 0 {
+        t!(break_glass_limits.no_pause).to_owned()
+    } else {
+        t!(break_glass_limits.pause, count = limits.pause_minutes)
+    };
+    let overdue =
+        if limits.review_blocks { t!(break_glass_limits.overdue_blocks) } else { t!(break_glass_limits.overdue_shown) };
     let confirmed = (limits.require_step_up == Some(true)).then(|| {
-        view! { <Fact term="To start a session">"Confirm with a passkey or a code"</Fact> }
+        view! { <Fact term=t!(break_glass_limits.step_up_term)>{t!(break_glass_limits.step_up_required)}</Fact> }
     });
     view! {
-        <Card title="Break-glass" description=DESCRIPTION>
+        <Card title=t!(break_glass_limits.title) description=DESCRIPTION>
             <Facts>
-                <Fact term="A session lasts">
-                    {format!("{} to {}", limits.shortest_minutes, minutes(limits.longest_minutes))}
+                <Fact term=t!(break_glass_limits.length_term)>
+                    {t!(break_glass_limits.length, shortest = limits.shortest_minutes, count = limits.longest_minutes)}
                 </Fact>
-                <Fact term="Minimum time between sessions">{pause}</Fact>
-                <Fact term="Owners are notified of">{format!("More than {} a month", limits.sessions_a_month)}</Fact>
-                <Fact term="Reviewed within">
-                    {count_of(usize::try_from(limits.review_days).unwrap_or_default(), "day")}
+                <Fact term=t!(break_glass_limits.pause_term)>{pause}</Fact>
+                <Fact term=t!(break_glass_limits.frequency_term)>{t!(break_glass_limits.frequency, count = limits.sessions_a_month)}</Fact>
+                <Fact term=t!(break_glass_limits.review_time_term)>
+                    {t!(break_glass_limits.review_time, count = limits.review_days)}
                 </Fact>
-                <Fact term="Overdue reviews">{overdue}</Fact>
+                <Fact term=t!(break_glass_limits.overdue_term)>{overdue}</Fact>
                 {confirmed}
             </Facts>
         </Card>
@@ -42,30 +46,30 @@ pub fn LimitsCard(limits: LimitsBody) -> impl IntoView {
 pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
     let form = Typed::new(form::of::<SetLimits>());
     let labels = [
-        ("shortestMinutes", "Shortest session"),
-        ("longestMinutes", "Longest session"),
-        ("pauseMinutes", "Minimum time between sessions"),
-        ("sessionsAMonth", "Sessions a month"),
-        ("reviewDays", "Time for the review"),
+        ("shortestMinutes", t!(break_glass_limits.shortest_field)),
+        ("longestMinutes", t!(break_glass_limits.longest_field)),
+        ("pauseMinutes", t!(break_glass_limits.pause_field)),
+        ("sessionsAMonth", t!(break_glass_limits.frequency_label)),
+        ("reviewDays", t!(break_glass_limits.review_time_field)),
     ];
     let value = move |name: &str, stored: i64| form.value(name, &stored.to_string());
     view! {
-        <Card title="Break-glass" description=DESCRIPTION id="break-glass">
+        <Card title=t!(break_glass_limits.title) description=DESCRIPTION id="break-glass">
             <Form action={form::action::<SetLimits>()}>
                 <ErrorSummary errors=form.problems(&labels) />
                 <FormRow>
-                    <Field name="shortestMinutes" label="Shortest session (minutes)" required=true error=form.error("shortestMinutes")>
+                    <Field name="shortestMinutes" label=t!(break_glass_limits.shortest_label) required=true error=form.error("shortestMinutes")>
                         <NumberInput value=value("shortestMinutes", limits.shortest_minutes) />
                     </Field>
-                    <Field name="longestMinutes" label="Longest session (minutes)" required=true error=form.error("longestMinutes")>
+                    <Field name="longestMinutes" label=t!(break_glass_limits.longest_label) required=true error=form.error("longestMinutes")>
                         <NumberInput value=value("longestMinutes", limits.longest_minutes) />
                     </Field>
                 </FormRow>
                 <FormRow>
                     <Field
                         name="pauseMinutes"
-                        label="Minimum time between sessions (minutes)"
-                        hint="How long people wait before they can start another session. 0 for no wait."
+                        label=t!(break_glass_limits.pause_label)
+                        hint=t!(break_glass_limits.pause_hint)
                         required=true
                         error=form.error("pauseMinutes")
                     >
@@ -73,8 +77,8 @@ pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
                     </Field>
                     <Field
                         name="sessionsAMonth"
-                        label="Sessions a month"
-                        hint="Owners are notified when someone starts more sessions than this in a month."
+                        label=t!(break_glass_limits.frequency_label)
+                        hint=t!(break_glass_limits.frequency_hint)
                         required=true
                         error=form.error("sessionsAMonth")
                     >
@@ -83,8 +87,8 @@ pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
                 </FormRow>
                 <Field
                     name="reviewDays"
-                    label="Time for the review (days)"
-                    hint="Someone else must review each session within this time."
+                    label=t!(break_glass_limits.review_time_label)
+                    hint=t!(break_glass_limits.review_time_hint)
                     required=true
                     error=form.error("reviewDays")
                 >
@@ -92,17 +96,17 @@ pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
                 </Field>
                 <Checkbox
                     name="reviewBlocks"
-                    label="An overdue review blocks that member's next session"
-                    hint="Use with care: this can block someone during an emergency."
+                    label=t!(break_glass_limits.overdue_label)
+                    hint=t!(break_glass_limits.overdue_hint)
                     checked=form.chosen("reviewBlocks", "true", limits.review_blocks)
                 />
                 <Checkbox
                     name="requireStepUp"
-                    label="Members must confirm with a passkey or a code to start a session"
-                    hint="Make sure that everyone who can start one has a passkey or an authenticator app."
+                    label=t!(break_glass_limits.step_up_label)
+                    hint=t!(break_glass_limits.step_up_hint)
                     checked=form.chosen("requireStepUp", "true", limits.require_step_up == Some(true))
                 />
-                <div class="actions"><Button variant=Variant::Primary>"Save limits"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(break_glass_limits.save)}</Button></div>
             </Form>
         </Card>
     }

@@ -2,6 +2,7 @@
 
 use governance::wire::break_glass::{BypassView, Debt, SessionState, SessionView};
 use leptos::prelude::*;
+use words::view;
 
 use super::BypassedList;
 use crate::kit::{Badge, Glyph, Notice, Tone};
@@ -14,23 +15,23 @@ pub fn BypassBadge(
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
-    view! { <Badge tone=Tone::Hazard icon=Glyph::Siren large>"Break-glass"</Badge> }
+    view! { <Badge tone=Tone::Hazard icon=Glyph::Siren large>{t!(break_glass.title)}</Badge> }
 }
 
 /// What break-glass did to a request, above everything else on its page.
 #[component]
 pub fn BypassNotice(bypass: BypassView, moment: Moment) -> impl IntoView {
     let lasts = match bypass.until {
-        Some(until) => view! { "The session ends " {moment.distance(until)} "." }.into_any(),
-        None => view! { "The session has ended." }.into_any(),
+        Some(until) => view! { {rich!(break_glass.session_ends, when = moment.distance(until))} }.into_any(),
+        None => view! { {t!(break_glass.session_ended)} }.into_any(),
     };
     view! {
-        <Notice tone=Tone::Hazard title="Break-glass skipped the approvals of this request">
-            <p>"No one had to approve it. Skipped:"</p>
+        <Notice tone=Tone::Hazard title=t!(break_glass.skipped_title)>
+            <p>{t!(break_glass.skipped_text)}</p>
             <BypassedList bypassed=bypass.bypassed />
             <p>
                 {lasts} " "
-                <a class="link" href=format!("/break-glass/{}", bypass.session)>"The whole session"</a>
+                <a class="link" href=format!("/break-glass/{}", bypass.session)>{t!(break_glass.whole_session)}</a>
             </p>
         </Notice>
     }
@@ -48,10 +49,10 @@ pub fn SessionBadge(
     large: bool,
 ) -> impl IntoView {
     let (tone, icon, word) = match state {
-        SessionState::Active => (Tone::Hazard, Glyph::Siren, "Active"),
-        SessionState::Ended => (Tone::Neutral, Glyph::Timer, "Expired"),
-        SessionState::Revoked if by_holder => (Tone::Neutral, Glyph::Check, "Ended early"),
-        SessionState::Revoked => (Tone::Neutral, Glyph::CircleX, "Ended by someone else"),
+        SessionState::Active => (Tone::Hazard, Glyph::Siren, t!(break_glass.state_active)),
+        SessionState::Ended => (Tone::Neutral, Glyph::Timer, t!(break_glass.state_expired)),
+        SessionState::Revoked if by_holder => (Tone::Neutral, Glyph::Check, t!(break_glass.state_ended_early)),
+        SessionState::Revoked => (Tone::Neutral, Glyph::CircleX, t!(break_glass.state_ended_by_other)),
     };
     view! { <Badge tone icon=icon large>{word}</Badge> }
 }
@@ -72,13 +73,13 @@ pub fn ReviewBadge(
     large: bool,
 ) -> impl IntoView {
     let (tone, icon, word) = match (justified, debt) {
-        (Some(true), _) => (Tone::Ok, Glyph::CircleCheck, "Justified"),
-        (Some(false), _) => (Tone::Danger, Glyph::CircleX, "Not justified"),
+        (Some(true), _) => (Tone::Ok, Glyph::CircleCheck, t!(break_glass.justified)),
+        (Some(false), _) => (Tone::Danger, Glyph::CircleX, t!(break_glass.not_justified)),
         (None, Debt::None) => return None,
-        (None, Debt::Owed) => (Tone::Info, Glyph::Eye, "Needs review"),
-        (None, Debt::DueSoon) => (Tone::Warn, Glyph::Hourglass, "Review due soon"),
-        (None, Debt::Overdue) => (Tone::Danger, Glyph::TriangleAlert, "Review overdue"),
-        (None, Debt::Reviewed) => (Tone::Ok, Glyph::CircleCheck, "Reviewed"),
+        (None, Debt::Owed) => (Tone::Info, Glyph::Eye, t!(break_glass.needs_review)),
+        (None, Debt::DueSoon) => (Tone::Warn, Glyph::Hourglass, t!(break_glass.review_due_soon)),
+        (None, Debt::Overdue) => (Tone::Danger, Glyph::TriangleAlert, t!(break_glass.review_overdue)),
+        (None, Debt::Reviewed) => (Tone::Ok, Glyph::CircleCheck, t!(break_glass.reviewed)),
     };
     Some(view! { <Badge tone icon=icon large>{word}</Badge> })
 }

@@ -4,6 +4,7 @@ use governance::Refusal;
 use governance::ids::BreakGlassSessionId;
 use governance::time::length_in_words;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Notice, Tone};
 use crate::moment::Moment;
@@ -20,31 +21,31 @@ pub fn Obstacle(
     let says = match refusal {
         Refusal::SessionActive(left) => {
             let href = active.map_or_else(|| "/break-glass".to_owned(), |id| format!("/break-glass/{id}"));
-            let ends = format!("It ends in {}, at {}.", length_in_words(left), when(left));
+            let ends = t!(break_glass_start.active_ends, duration = length_in_words(left), time = when(left));
             view! {
-                <p>"You already have an active break-glass session. " {ends} " End it before you start another one."</p>
-                <p><a class="link" href=href>"Your session"</a></p>
+                <p>{rich!(break_glass_start.active_text, ends)}</p>
+                <p><a class="link" href=href>{t!(break_glass_start.active_link)}</a></p>
             }
             .into_any()
         }
         Refusal::SessionPause(left) => {
-            let from = format!("You can start another one in {}, at {}.", length_in_words(left), when(left));
-            view! { <p>"Your last break-glass session ended recently. " {from}</p> }.into_any()
+            let from = t!(break_glass_start.pause_ends, duration = length_in_words(left), time = when(left));
+            view! { <p>{rich!(break_glass_start.pause_text, next = from)}</p> }.into_any()
         }
         Refusal::ReviewsOwed(owed) => {
-            let one = owed.len() == 1;
+            let count = owed.len();
             let items = owed.into_iter().map(|owed| {
                 let href = format!("/break-glass/{}", owed.session);
-                view! { <li><a class="link" href=href>"The session"</a> " that ended on " {moment.whole(owed.ended_at)}</li> }
+                view! { <li>{rich!(break_glass_start.overdue_item, link = <a class="link" href=href>{t!(break_glass_start.overdue_link)}</a>, time = moment.whole(owed.ended_at))}</li> }
             });
             view! {
-                <p>{if one { "A review of your earlier session is overdue:" } else { "Reviews of your earlier sessions are overdue:" }}</p>
+                <p>{t!(break_glass_start.overdue_text, count)}</p>
                 <ul class="list-disc ps-5">{items.collect_view()}</ul>
-                <p>{if one { "Someone else must review it first." } else { "Someone else must review them first." }}</p>
+                <p>{t!(break_glass_start.overdue_advice, count)}</p>
             }
             .into_any()
         }
         other => view! { <p>{crate::status::sentence(&other.to_string())}</p> }.into_any(),
     };
-    view! { <Notice tone=Tone::Danger title="You can't start a session now">{says}</Notice> }
+    view! { <Notice tone=Tone::Danger title=t!(break_glass_start.refused_title)>{says}</Notice> }
 }

@@ -6,6 +6,7 @@ use governance::time::length_in_words;
 use governance::wire::break_glass::SessionPayload;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::actions;
 use crate::components::requests::visible::visible;
@@ -25,20 +26,20 @@ pub fn RequestedSession(
     });
     let places = scope.into_iter().map(|place| view! { <li><bdi>{visible(&place.name).0}</bdi></li> });
     let tokens = match tokens.as_slice() {
-        [] => "None".to_owned(),
+        [] => t!(break_glass.no_tokens).to_owned(),
         named => named.iter().map(|token| visible(&token.name).0).collect::<Vec<_>>().join(", "),
     };
     Some(view! {
         <Card
-            title="Requested session"
-            description="Once approved, these actions skip approvals and freezes."
+            title=t!(break_glass.requested_title)
+            description=t!(break_glass.requested_text)
             id="asked-session"
         >
             <Facts>
-                <Fact term="Actions"><ul>{actions.collect_view()}</ul></Fact>
-                <Fact term="Where"><ul>{places.collect_view()}</ul></Fact>
-                <Fact term="How long">{length_in_words(TimeDelta::minutes(minutes))} ", from its approval on"</Fact>
-                <Fact term="Tokens">{tokens}</Fact>
+                <Fact term=t!(break_glass.actions_term)><ul>{actions.collect_view()}</ul></Fact>
+                <Fact term=t!(break_glass.where_term)><ul>{places.collect_view()}</ul></Fact>
+                <Fact term=t!(break_glass.duration_term)>{rich!(break_glass.requested_duration, duration = length_in_words(TimeDelta::minutes(minutes)))}</Fact>
+                <Fact term=t!(break_glass.tokens_term)>{tokens}</Fact>
             </Facts>
         </Card>
     })

@@ -3,6 +3,7 @@
 use governance::ids::BreakGlassSessionId;
 use governance::wire::Ref;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::markdown;
 use crate::form::{self, Typed};
@@ -25,18 +26,27 @@ pub fn ReviewForm(
 ) -> impl IntoView {
     let form = Typed::new(form::of::<ReviewSession>());
     let people: Vec<Choice> = owners.into_iter().map(|owner| Choice::new(owner.id.to_string(), owner.name)).collect();
-    let mut labels =
-        vec![("account".to_owned(), "What happened".to_owned()), ("justified".to_owned(), "Justified".to_owned())];
+    let mut labels = vec![
+        ("account".to_owned(), t!(break_glass_session.account_label).to_owned()),
+        ("justified".to_owned(), t!(break_glass_session.justified_field).to_owned()),
+    ];
     for row in 0..ROWS {
-        for (name, label) in [("what", "what"), ("owner", "owner"), ("due", "day")] {
-            labels.push((format!("{name}-{row}"), format!("Follow-up {}, {label}", row + 1)));
+        for (name, label) in [
+            ("what", t!(break_glass_session.what_field)),
+            ("owner", t!(break_glass_session.owner_field)),
+            ("due", t!(break_glass_session.due_field)),
+        ] {
+            labels.push((
+                format!("{name}-{row}"),
+                t!(break_glass_session.follow_up_field, number = row + 1, field = label),
+            ));
         }
     }
     let labels: Vec<(&str, &str)> = labels.iter().map(|(field, label)| (field.as_str(), label.as_str())).collect();
     let problems = form.problems(&labels);
     let choices = vec![
-        Choice::new("yes", "It was justified").hint("Normal approval would have taken too long."),
-        Choice::new("no", "It was not justified").hint("It could have waited, or wasn't needed."),
+        Choice::new("yes", t!(break_glass_session.justified)).hint(t!(break_glass_session.justified_hint)),
+        Choice::new("no", t!(break_glass_session.not_justified)).hint(t!(break_glass_session.not_justified_hint)),
     ];
     let typed = |name: &str| form.values(name, &[]);
     let (what, owner, due) = (typed("what"), typed("owner"), typed("due"));
@@ -46,13 +56,13 @@ pub fn ReviewForm(
         let (what, owner, due) = (at(&what, row), at(&owner, row), at(&due, row));
         view! {
             <FormRow>
-                <Field name=format!("what[{row}]") id=format!("what-{row}") label=format!("Follow-up {}", row + 1) error=form.error(&format!("what-{row}"))>
+                <Field name=format!("what[{row}]") id=format!("what-{row}") label=t!(break_glass_session.follow_up_label, number = row + 1) error=form.error(&format!("what-{row}"))>
                     <TextInput value=what autocomplete="off" attr:maxlength="200" />
                 </Field>
-                <Field name=format!("owner[{row}]") id=format!("owner-{row}") label="Owner" error=form.error(&format!("owner-{row}"))>
-                    <Select choices=people selected=owner blank="No one yet" />
+                <Field name=format!("owner[{row}]") id=format!("owner-{row}") label=t!(break_glass_session.owner_label) error=form.error(&format!("owner-{row}"))>
+                    <Select choices=people selected=owner blank=t!(break_glass_session.no_owner) />
                 </Field>
-                <Field name=format!("due[{row}]") id=format!("due-{row}") label="Due" error=form.error(&format!("due-{row}"))>
+                <Field name=format!("due[{row}]") id=format!("due-{row}") label=t!(break_glass_session.due_label) error=form.error(&format!("due-{row}"))>
                     <TextInput kind="date" value=due />
                 </Field>
             </FormRow>
@@ -68,9 +78,8 @@ pub fn ReviewForm(
             <input type="hidden" name="session" value=session.to_string() />
             <Field
                 name="account"
-                label="What happened"
-                hint=format!("Why normal approval wasn't an option, and what was done. Everyone can read this. \
-                              {}", markdown::HINT)
+                label=t!(break_glass_session.account_label)
+                hint=t!(break_glass_session.account_hint, markdown_hint = markdown::HINT)
                 required=true
                 error=form.error("account")
             >
@@ -78,7 +87,7 @@ pub fn ReviewForm(
             </Field>
             <RadioGroup
                 name="justified"
-                legend="Was this session justified?"
+                legend=t!(break_glass_session.justified_label)
                 choices
                 selected=form.value("justified", "")
                 layout=ChoiceLayout::Cards
@@ -86,8 +95,8 @@ pub fn ReviewForm(
                 error=form.error("justified")
             />
             {first}
-            <Disclosure summary="More follow-ups" open><div class="form">{more}</div></Disclosure>
-            <div class="actions"><Button variant=Variant::Primary icon=Glyph::Check guarded=true>"Submit review"</Button></div>
+            <Disclosure summary=t!(break_glass_session.more_follow_ups) open><div class="form">{more}</div></Disclosure>
+            <div class="actions"><Button variant=Variant::Primary icon=Glyph::Check guarded=true>{t!(break_glass_session.submit_review)}</Button></div>
         </Form>
     }
 }

@@ -6,6 +6,7 @@ use governance::policy::Scope;
 use governance::wire::events::EventView;
 use governance::wire::requests::ResourceRef;
 use leptos::prelude::*;
+use words::view;
 
 use super::mark;
 use crate::components::markdown::Markdown;
@@ -27,7 +28,7 @@ pub fn EventItem(
 ) -> impl IntoView {
     let (icon, tone) = mark(&event);
     let actor = event.who();
-    let token = event.token.as_ref().map(|token| format!(" (token {token})"));
+    let token = event.token.as_ref().map(|token| t!(audit.through_token, token));
     let sentence = match event.kind {
         Some(_) => view! {
             <strong>{visible(&actor).0}</strong>
@@ -36,7 +37,7 @@ pub fn EventItem(
             {visible(&event.sentence).0}
         }
         .into_any(),
-        None => view! { <strong>{format!("Event #{}", event.sequence)}</strong> ": " {visible(&event.sentence).0} }
+        None => view! { <strong>{t!(audit.unreadable_event, number = event.sequence)}</strong> ": " {visible(&event.sentence).0} }
             .into_any(),
     };
     let time = match (audit, story) {
@@ -97,9 +98,9 @@ fn stands_out(event: &EventView) -> bool {
 /// Why an event stands out.
 fn standing_out(event: &EventView) -> AnyView {
     let (tone, icon, word) = match event.kind {
-        None => (Tone::Danger, Glyph::TriangleAlert, "Can't be read"),
-        Some(EventKind::BreakGlassBypassed) => (Tone::Hazard, Glyph::Siren, "Approval skipped"),
-        Some(_) => (Tone::Warn, Glyph::TriangleAlert, "Important"),
+        None => (Tone::Danger, Glyph::TriangleAlert, t!(audit.unreadable_badge)),
+        Some(EventKind::BreakGlassBypassed) => (Tone::Hazard, Glyph::Siren, t!(audit.skipped_badge)),
+        Some(_) => (Tone::Warn, Glyph::TriangleAlert, t!(audit.important_badge)),
     };
     view! { <Badge tone icon=icon>{word}</Badge> }.into_any()
 }
@@ -129,14 +130,16 @@ fn is_about_action(event: &EventView) -> bool {
 
 /// The parts of the log to which an event belongs.
 fn others(event: &EventView) -> Vec<(&'static str, String)> {
-    let session = event.session.as_ref().map(|session| ("Same session", format!("/audit?session={}", session.id)));
-    let request = event.request.as_ref().map(|request| ("Same request", format!("/audit?request={}", request.number)));
+    let session =
+        event.session.as_ref().map(|session| (t!(audit.same_session), format!("/audit?session={}", session.id)));
+    let request =
+        event.request.as_ref().map(|request| (t!(audit.same_request), format!("/audit?request={}", request.number)));
     let resource = event.resource.map(|ResourceRef { kind, id }| {
         let words = match kind {
-            Scope::Organization => "Same organization",
-            Scope::Project => "Same project",
-            Scope::Cluster => "Same cluster",
-            Scope::Environment => "Same environment",
+            Scope::Organization => t!(audit.same_organization),
+            Scope::Project => t!(audit.same_project),
+            Scope::Cluster => t!(audit.same_cluster),
+            Scope::Environment => t!(audit.same_environment),
         };
         (words, format!("/audit?resource={kind}:{id}"))
     });
@@ -147,24 +150,24 @@ fn others(event: &EventView) -> Vec<(&'static str, String)> {
 fn detail(event: &EventView) -> impl IntoView + use<> {
     let same = others(event).into_iter().map(|(words, href)| view! { <a class="event-more" href=href>{words}</a> });
     let same: Vec<_> = same.collect();
-    let same =
-        (!same.is_empty()).then(|| view! { <Fact term="More events"><div class="event-same">{same}</div></Fact> });
+    let same = (!same.is_empty())
+        .then(|| view! { <Fact term=t!(audit.related_term)><div class="event-same">{same}</div></Fact> });
     let text = event.detail.as_object().filter(|fields| !fields.is_empty());
     let text = text.and_then(|fields| serde_json::to_string_pretty(fields).ok()).map(|text| visible(&text).0);
     let id = event.id.to_string();
     let at = event.at.to_rfc3339_opts(SecondsFormat::Micros, true);
-    let kind = event.kind.map(|kind| view! { <Fact term="Kind"><Code>{kind.key()}</Code></Fact> });
+    let kind = event.kind.map(|kind| view! { <Fact term=t!(audit.kind_term)><Code>{kind.key()}</Code></Fact> });
     let hash = Some(visible(&event.hash).0).filter(|hash| !hash.is_empty());
-    let hash = hash.map(|hash| view! { <Fact term="Hash"><Code>{hash}</Code></Fact> });
-    let summary = format!("Event {}", event.sequence);
+    let hash = hash.map(|hash| view! { <Fact term=t!(audit.hash_term)><Code>{hash}</Code></Fact> });
+    let summary = t!(audit.details_summary, number = event.sequence);
     view! {
         <Disclosure summary=summary.clone() class="disclosure-small">
             <div class="event-detail">
                 <Facts>
                     {same}
                     {kind}
-                    <Fact term="Recorded at"><Code>{at}</Code></Fact>
-                    <Fact term="Id"><Code>{id}</Code></Fact>
+                    <Fact term=t!(audit.recorded_term)><Code>{at}</Code></Fact>
+                    <Fact term=t!(audit.id_term)><Code>{id}</Code></Fact>
                     {hash}
                 </Facts>
                 {text.map(|text| view! { <CodeBlock text label=summary wrap=true /> })}

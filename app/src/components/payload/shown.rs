@@ -111,7 +111,8 @@ const COMPARED_MOST: usize = 400_000;
 /// How long to look for the smallest difference before taking any.
 const PATIENCE: Duration = Duration::from_millis(300);
 
-const CHANGES: [(&str, View); 2] = [("Unified", View::Changes), ("Side by side", View::Split)];
+const CHANGES: [(&str, View); 2] =
+    [(t!(payload.view_unified), View::Changes), (t!(payload.view_side_by_side), View::Split)];
 
 impl Shown {
     /// What `reading` asks for of a payload. May take some hundred milliseconds for a large one.
@@ -130,12 +131,12 @@ impl Shown {
             _ => None,
         };
         let mut views = match (&before, &patch) {
-            (None, None) => vec![("Laid out", View::Changes)],
-            (Some(_), _) => [&CHANGES[..], &[("Whole payload", View::Whole)]].concat(),
-            (None, Some(_)) => [&CHANGES[..], &[("As text", View::Whole)]].concat(),
+            (None, None) => vec![(t!(payload.view_laid_out), View::Changes)],
+            (Some(_), _) => [&CHANGES[..], &[(t!(payload.view_whole), View::Whole)]].concat(),
+            (None, Some(_)) => [&CHANGES[..], &[(t!(payload.view_text), View::Whole)]].concat(),
         };
         if laid_out.is_some() {
-            views.push(("As it was sent", View::Sent));
+            views.push((t!(payload.view_as_sent), View::Sent));
         }
         let mut reading = reading;
         if !views.iter().any(|(_, view)| *view == reading.view) {

@@ -5,6 +5,7 @@ use governance::request::PolicySince;
 use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
 use service::requests::{Detail, Earlier};
+use words::view;
 
 use super::reading::Reading;
 use super::shown::Shown;
@@ -32,10 +33,10 @@ impl SinceShown {
         let Earlier { request, action, target, reason, payload, since } = detail.earlier.as_ref()?;
         let (now, mut facts) = (&detail.request, Vec::new());
         if since.action {
-            facts.push(("Action", actions::name(*action), now.action_name.clone()));
+            facts.push((t!(payload.action_term), actions::name(*action), now.action_name.clone()));
         }
         if since.target {
-            facts.push(("Resource", target.clone(), now.target.name.clone()));
+            facts.push((t!(payload.resource_term), target.clone(), now.target.name.clone()));
         }
         Some(Self {
             earlier: request.clone(),
@@ -58,13 +59,12 @@ impl SinceShown {
 #[component]
 pub fn SinceCard(since: SinceShown) -> impl IntoView {
     let number = since.earlier.number;
-    let link =
-        view! { <a class="link" href=format!("/approvals/{}", since.earlier.id)>{format!("request #{number}")}</a> };
-    let title = format!("Changed since #{number}");
+    let link = view! { <a class="link" href=format!("/approvals/{}", since.earlier.id)>{t!(payload.earlier_link, number)}</a> };
+    let title = t!(payload.since_title, number);
     if since.nothing() {
         return view! {
             <Card title id="since-payload">
-                <p>"Nothing changed. Action, resource, reason, payload and policies are the same as in " {link} "."</p>
+                <p>{rich!(payload.nothing_changed, link)}</p>
             </Card>
         }
         .into_any();
@@ -72,21 +72,21 @@ pub fn SinceCard(since: SinceShown) -> impl IntoView {
     let facts: Vec<_> = since
         .facts
         .into_iter()
-        .map(|(term, was, is)| view! { <Fact term>{is} " " <span class="text-muted">{format!("(was: {was})")}</span></Fact> })
+        .map(|(term, was, is)| view! { <Fact term>{is} " " <span class="text-muted">{t!(payload.earlier_value, value = was)}</span></Fact> })
         .collect();
     let reason = since.reason.map(|reason| {
         view! {
-            <Fact term="Reason before">
-                {if reason.is_empty() { "None".into_any() } else { view! { <PlainText text=reason /> }.into_any() }}
+            <Fact term=t!(payload.earlier_reason_term)>
+                {if reason.is_empty() { t!(payload.no_reason).into_any() } else { view! { <PlainText text=reason /> }.into_any() }}
             </Fact>
         }
     });
     let policies = (!since.policies.is_empty()).then(|| {
         let lines: Vec<_> = since.policies.iter().map(|policy| view! { <li>{says(policy)}</li> }).collect();
-        view! { <Fact term="Policies"><ul>{lines}</ul></Fact> }
+        view! { <Fact term=t!(payload.policies_term)><ul>{lines}</ul></Fact> }
     });
     let same = since.payload.is_none();
-    let payload = since.payload.map(|shown| view! { <Reader shown label="What changed in the payload" /> });
+    let payload = since.payload.map(|shown| view! { <Reader shown label=t!(payload.payload_changes_label) /> });
     let any = !facts.is_empty() || reason.is_some() || policies.is_some() || same;
     let facts = any.then(|| {
         view! {
@@ -95,25 +95,27 @@ pub fn SinceCard(since: SinceShown) -> impl IntoView {
                     {facts}
                     {reason}
                     {policies}
-                    {same.then(|| view! { <Fact term="Payload">"Unchanged, with the same digest."</Fact> })}
+                    {same.then(|| view! { <Fact term=t!(payload.payload_term)>{t!(payload.payload_unchanged)}</Fact> })}
                 </Facts>
             </div>
         }
     });
-    let footer = view! { <span>"Compared with " {link}</span> }.into_any();
+    let footer = view! { <span>{rich!(payload.compared_with, link)}</span> }.into_any();
     view! { <Card title id="since-payload" flush=true footer>{facts} {payload}</Card> }.into_any()
 }
 
 /// "Production Deploy Gate applies in version 4 (was: 3)."
 fn says(policy: &PolicySince) -> String {
     let name = &policy.name;
-    let observed = |mode: Mode| if mode == Mode::Observe { ", test mode" } else { "" };
+    let observed = |mode: Mode| if mode == Mode::Observe { t!(payload.in_test_mode) } else { "" };
     match (policy.was, policy.is) {
-        (Some((was, _)), Some((is, _))) if was != is => format!("{name} applies in version {is} (was: version {was})."),
-        (_, Some((_, Mode::Observe))) if policy.was.is_some() => format!("{name} is in test mode now."),
-        (Some(_), Some(_)) => format!("{name} requires approval now. It was in test mode."),
-        (None, Some((is, mode))) => format!("{name} applies now (version {is}{}).", observed(mode)),
-        (Some((was, mode)), None) => format!("{name} no longer applies (was: version {was}{}).", observed(mode)),
+        (Some((was, _)), Some((is, _))) if was != is => {
+            t!(payload.policy_new_version, name, version = is, earlier = was)
+        }
+        (_, Some((_, Mode::Observe))) if policy.was.is_some() => t!(payload.policy_now_in_test_mode, name),
+        (Some(_), Some(_)) => t!(payload.policy_now_enforced, name),
+        (None, Some((is, mode))) => t!(payload.policy_added, name, version = is, mode = observed(mode)),
+        (Some((was, mode)), None) => t!(payload.policy_removed, name, version = was, mode = observed(mode)),
         (None, None) => String::new(),
     }
 }

@@ -35,7 +35,7 @@ impl Turn {
         }
         match tokio::time::timeout(PATIENCE, TURNS.acquire()).await {
             Ok(Ok(turn)) => Ok(Self(Some(turn))),
-            _ => Err(Refused::new(503, "Many people are reading large payloads. Try again in a minute.")),
+            _ => Err(Refused::new(503, t!(payload.busy))),
         }
     }
 

@@ -4,6 +4,7 @@ use governance::StateName;
 use governance::gate::Gate;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use super::executor;
 use super::visible::visible;
@@ -23,13 +24,13 @@ pub fn RequestFacts(
 ) -> impl IntoView {
     let action = request.action;
     let gate = match request.gate {
-        Gate::Allowed => Some("No policy applied when it was opened, so it needed no approval."),
-        Gate::Bypassed => Some("A break-glass session skipped its policies."),
+        Gate::Allowed => Some(t!(request.no_policy_applied)),
+        Gate::Bypassed => Some(t!(request.policies_skipped)),
         Gate::Pending | Gate::Blocked => None,
     };
     let ends = match request.state {
-        StateName::Pending => request.expires_at.map(|at| ("Expires", at)),
-        StateName::Approved => request.expires_at.map(|at| ("Approval expires", at)),
+        StateName::Pending => request.expires_at.map(|at| (t!(request.expires_term), at)),
+        StateName::Approved => request.expires_at.map(|at| (t!(request.approval_expires_term), at)),
         _ => None,
     };
     let description = actions::known().definition(action).map(|definition| definition.description.to_string());
@@ -38,12 +39,12 @@ pub fn RequestFacts(
     let execution = given_up.unwrap_or_else(|| executor::carried_out(&request));
     view! {
         <Facts>
-            <Fact term="Requester"><Person name=request.requester.name /></Fact>
-            <Fact term="Action">
+            <Fact term=t!(request.requester_term)><Person name=request.requester.name /></Fact>
+            <Fact term=t!(request.action_term)>
                 {request.action_name} " " <Code>{action.to_string()}</Code>
-                <p class="text-muted">{description} {request.risk.word()} " risk"</p>
+                <p class="text-muted">{description} {rich!(request.action_risk, level = request.risk.word())}</p>
             </Fact>
-            <Fact term="Target">
+            <Fact term=t!(request.target_term)>
                 {match request.target.resource {
                     Some(resource) => view! {
                         <a class="link" href=resource_path(resource.kind, resource.id)>{visible(&request.target.name).0}</a>
@@ -53,9 +54,9 @@ pub fn RequestFacts(
                 }}
             </Fact>
             {ends.map(|(term, at)| view! { <Fact term>{moment.distance(at)}</Fact> })}
-            {gate.map(|gate| view! { <Fact term="Policies">{gate}</Fact> })}
-            <Fact term="Execution">{execution}</Fact>
-            <Fact term="Payload digest"><Code>{request.payload.digest.to_string()}</Code></Fact>
+            {gate.map(|gate| view! { <Fact term=t!(request.policies_term)>{gate}</Fact> })}
+            <Fact term=t!(request.execution_term)>{execution}</Fact>
+            <Fact term=t!(request.digest_term)><Code>{request.payload.digest.to_string()}</Code></Fact>
         </Facts>
     }
 }

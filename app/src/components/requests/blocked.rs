@@ -3,6 +3,7 @@
 use governance::Violation;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use super::visible::visible;
 use crate::form;
@@ -20,7 +21,7 @@ pub fn BlockedNotice(request: RequestView) -> impl IntoView {
         view! {
             <Form action={form::action::<AllowOlderRequest>()} bare=true>
                 <input type="hidden" name="request" value=id.to_string() />
-                <Button icon=Glyph::TriangleAlert>"Allow this older request"</Button>
+                <Button icon=Glyph::TriangleAlert>{t!(request_run.allow_older)}</Button>
             </Form>
         }
     });
@@ -28,7 +29,7 @@ pub fn BlockedNotice(request: RequestView) -> impl IntoView {
         blocked_by.iter().map(|violation| view! { <li>{visible(&sentence(&violation.message)).0}</li> }).collect();
     (!reasons.is_empty()).then(move || {
         view! {
-            <Notice tone=Tone::Warn title="This request can't run now">
+            <Notice tone=Tone::Warn title=t!(request_run.blocked_title)>
                 <ul>{reasons}</ul>
                 {allow}
             </Notice>

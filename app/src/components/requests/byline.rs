@@ -2,6 +2,7 @@
 
 use governance::wire::requests::{RequestRef, RequestView};
 use leptos::prelude::*;
+use words::view;
 
 use super::visible::visible;
 use crate::moment::Moment;
@@ -16,17 +17,19 @@ pub fn Byline(
     resubmissions: Vec<RequestRef>,
     moment: Moment,
 ) -> impl IntoView {
-    let of = request.opened_by.map(|owner| format!(" of {}", visible(&owner.name).0)).unwrap_or_default();
+    let of = request.opened_by.map(|owner| t!(request.of_owner, owner = visible(&owner.name).0)).unwrap_or_default();
     let through = request.via_token.then(|| match token {
-        Some(name) => format!(" through the token {}{of}", visible(&name).0),
-        None => format!(" through an API token{of}"),
+        Some(name) => t!(request.through_token, token = visible(&name).0, of),
+        None => t!(request.through_unnamed_token, of),
     });
     let link = |of: RequestRef| {
         view! { <a class="link" href=format!("/approvals/{}", of.id)>{format!("#{}", of.number)}</a> " " }
     };
-    let earlier = request.resubmission_of.map(|earlier| view! { <span>"Resubmits " {link(earlier)}</span> });
+    let earlier = request
+        .resubmission_of
+        .map(|earlier| view! { <span>{rich!(request.resubmits, request = link(earlier))}</span> });
     let later: Vec<_> = resubmissions.into_iter().map(link).collect();
-    let later = (!later.is_empty()).then(|| view! { <span>"Resubmitted as " {later}</span> });
+    let later = (!later.is_empty()).then(|| view! { <span>{rich!(request.resubmitted_as, requests = later)}</span> });
     view! {
         <p class="row-meta request-by">
             <span><bdi>{visible(&request.requester.name).0}</bdi> {through}</span>

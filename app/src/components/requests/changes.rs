@@ -3,6 +3,7 @@
 use governance::analysis::Change;
 use governance::policy_file::Planned;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::comparison::FieldChanges;
 use crate::kit::{Badge, Card, Glyph, Tone};
@@ -17,7 +18,7 @@ pub fn ChangesCard(
     (!changes.is_empty()).then(|| {
         let items: Vec<_> = changes.into_iter().map(item).collect();
         view! {
-            <Card title="Changes to policies">
+            <Card title=t!(request.policy_changes_title)>
                 <ul class="grid gap-5">{items}</ul>
             </Card>
         }

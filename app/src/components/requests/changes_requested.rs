@@ -6,6 +6,7 @@ use governance::ids::MemberId;
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use super::can_ask;
 use super::visible::visible;
@@ -38,13 +39,13 @@ pub fn ChangesRequested(
 ) -> impl IntoView {
     let again = (may_open && request.requester.id == me.0 && can_ask(request.action)).then(|| {
         let form = format!("/requests/new?from={}", request.id);
-        view! { <div class="actions"><LinkButton href=form size=Size::Small icon=Glyph::RotateCcw>"Resubmit with changes"</LinkButton></div> }
+        view! { <div class="actions"><LinkButton href=form size=Size::Small icon=Glyph::RotateCcw>{t!(request.resubmit_with_changes)}</LinkButton></div> }
     });
     let text = by.text.as_deref().map(|text| visible(&written(by.kind, text)).0);
     let name = visible(&by.who()).0;
     let event = format!("#event-{}", by.sequence);
     view! {
-        <Notice tone=Tone::Warn icon=Glyph::MessageSquare title=format!("{name} requested changes")>
+        <Notice tone=Tone::Warn icon=Glyph::MessageSquare title=t!(request.changes_requested_title, name)>
             {text.map(|text| view! { <p class="line-clamp-3" dir="auto">{text}</p> })}
             <p class="text-sm"><a class="link inline-block py-1" href=event>{moment.distance(by.at)}</a></p>
             {again}

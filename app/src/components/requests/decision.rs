@@ -5,6 +5,7 @@ use governance::ids::MemberId;
 use governance::request::Verdict;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use super::reject::is_rejecting;
 use super::review::{After, ReviewForm};
@@ -34,7 +35,7 @@ pub fn DecisionCard(
         let class = if is_rejecting(&form) { "decision decision-asked" } else { "decision" };
         return view! {
             <section class=class id="review">
-                <h2 class="sr-only">"Your review"</h2>
+                <h2 class="sr-only">{t!(decision.title)}</h2>
                 <ReviewForm
                     request=request.id
                     number=request.number
@@ -51,7 +52,7 @@ pub fn DecisionCard(
     }
     let approved = request.reviews.iter().any(|review| review.by.id == me.0 && review.verdict == Verdict::Approve);
     let (glyph, why) = if approved {
-        (Glyph::CircleCheck, "You approved this request. More approvals are needed.".to_owned())
+        (Glyph::CircleCheck, t!(decision.you_approved).to_owned())
     } else {
         (Glyph::Lock, request.can_approve.reason.clone().unwrap_or_default())
     };
@@ -59,13 +60,13 @@ pub fn DecisionCard(
         view! {
             <Form action={form::action::<RetractApproval>()} bare=true>
                 <input type="hidden" name="request" value=request.id.to_string() />
-                <Button icon=Glyph::Undo2 variant=Variant::Secondary>"Take my approval back"</Button>
+                <Button icon=Glyph::Undo2 variant=Variant::Secondary>{t!(decision.retract)}</Button>
             </Form>
         }
     });
     view! {
         <section class="decision decision-closed" id="review">
-            <h2 class="sr-only">"Your review"</h2>
+            <h2 class="sr-only">{t!(decision.title)}</h2>
             <p class="flex gap-2"><Icon glyph class="icon mt-0.5 text-muted" /> <span>{why}</span></p>
             {retract}
         </section>

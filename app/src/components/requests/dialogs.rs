@@ -3,6 +3,7 @@
 use governance::StateName;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use super::marks::headline;
 use crate::components::markdown;
@@ -21,21 +22,21 @@ pub fn CancelDialog(
     form: Filled,
 ) -> impl IntoView {
     let consequence = match request.state {
-        StateName::Approved => "No one will be able to run it. Waiting pipelines are notified.",
-        _ => "No one will be able to approve it. Waiting pipelines are notified.",
+        StateName::Approved => t!(request.cancel_approved_text),
+        _ => t!(request.cancel_pending_text),
     };
     view! {
-        <Dialog id=CANCEL title=format!("Cancel request #{}?", request.number)>
+        <Dialog id=CANCEL title=t!(request.cancel_title, number = request.number)>
             <p class="font-medium">{headline(&request)}</p>
             <p class="text-muted">{consequence}</p>
             <Form action={form::action::<CancelRequest>()}>
                 <input type="hidden" name="request" value=request.id.to_string() />
-                <Field name="comment" id="cancel-comment" label="Why" hint=format!("Optional. Shown in the activity. {}", markdown::HINT) error=form.error("comment")>
+                <Field name="comment" id="cancel-comment" label=t!(request.cancel_reason_label) hint=t!(request.cancel_reason_hint, markdown_hint = markdown::HINT) error=form.error("comment")>
                     <TextArea rows=2 value=form.value("comment", "") />
                 </Field>
                 <div class="dialog-footer">
-                    <Button closes=CANCEL variant=Variant::Ghost>"Keep request"</Button>
-                    <Button variant=Variant::Danger>{format!("Cancel request #{}", request.number)}</Button>
+                    <Button closes=CANCEL variant=Variant::Ghost>{t!(request.keep_request)}</Button>
+                    <Button variant=Variant::Danger>{t!(request.cancel_confirm, number = request.number)}</Button>
                 </div>
             </Form>
         </Dialog>
@@ -56,10 +57,10 @@ pub fn CommentForm(
         <Form action={form::action::<CommentOnRequest>()}>
             <input type="hidden" name="request" value=request.id.to_string() />
             <Once />
-            <Field name="comment" id="new-comment" label="Add a comment" hint=markdown::HINT error>
+            <Field name="comment" id="new-comment" label=t!(request.comment_label) hint=markdown::HINT error>
                 <TextArea rows=2 value=form.value("comment", &unsaid) />
             </Field>
-            <div><Button icon=Glyph::MessageSquare>"Add comment"</Button></div>
+            <div><Button icon=Glyph::MessageSquare>{t!(request.add_comment)}</Button></div>
         </Form>
     }
 }

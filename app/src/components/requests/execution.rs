@@ -5,6 +5,7 @@ use governance::request::{Basis, Verdict};
 use governance::wire::requests::{RequestView, ReviewView};
 use governance::{Executor, StateName};
 use leptos::prelude::*;
+use words::view;
 
 use super::blocked::BlockedNotice;
 use super::executor::{self, ExecutionFacts};
@@ -43,26 +44,24 @@ pub fn OutcomeCard(
     let handed = given_up.or_else(|| executor::says(&request));
     let by_itself = || match state {
         StateName::Pending => String::new(),
-        StateName::Approved if !request.blocked_by.is_empty() => "Approved.".to_owned(),
+        StateName::Approved if !request.blocked_by.is_empty() => t!(request_run.approved).to_owned(),
         StateName::Approved => basis(&request).to_owned(),
-        StateName::Executing => format!("{by} started this and hasn't reported a result yet."),
-        StateName::Succeeded => format!("{by} ran this."),
-        StateName::Failed => format!("{by} ran this, and it failed."),
+        StateName::Executing => t!(request_run.started_by, name = by),
+        StateName::Succeeded => t!(request_run.ran_by, name = by),
+        StateName::Failed => t!(request_run.failed_by, name = by),
         StateName::Rejected => {
-            let who = rejection.map_or_else(|| "an approver".to_owned(), ReviewView::who);
-            format!("Rejected by {who}.")
+            let who = rejection.map_or_else(|| t!(request_run.unknown_approver).to_owned(), ReviewView::who);
+            t!(request_run.rejected_by, name = who)
         }
         StateName::Cancelled => {
-            let who = cancellation.map_or("a former member", |cancellation| cancellation.by.name.as_str());
-            format!("Cancelled by {who}.")
+            let who = cancellation.map_or(t!(request_run.former_member), |cancellation| cancellation.by.name.as_str());
+            t!(request_run.cancelled_by, name = who)
         }
-        StateName::Expired if request.bypass.is_some() => {
-            "Break-glass skipped its policies, but no one ran this in time.".to_owned()
-        }
+        StateName::Expired if request.bypass.is_some() => t!(request_run.expired_after_break_glass).to_owned(),
         StateName::Expired if request.gate == Gate::Allowed || quorums_hold(&request) => {
-            "Approved, but no one ran this in time.".to_owned()
+            t!(request_run.expired_after_approval).to_owned()
         }
-        StateName::Expired => "No one decided in time.".to_owned(),
+        StateName::Expired => t!(request_run.expired_undecided).to_owned(),
     };
     let says = handed.clone().unwrap_or_else(by_itself);
     let comment = rejection.map(|review| &review.comment).or(cancellation.map(|cancellation| &cancellation.comment));
@@ -77,7 +76,7 @@ pub fn OutcomeCard(
     let from = format!("/requests/new?from={}", request.id);
     let since = moment.distance(request.since);
     view! {
-        <Card title="Outcome" id="outcome">
+        <Card title=t!(request_run.outcome_title) id="outcome">
             <div class="grid gap-3">
                 <p>{says} " " <span class="text-muted">{since}</span></p>
                 {quoted.map(|text| view! { <div class="quote">{text}</div> })}
@@ -89,7 +88,7 @@ pub fn OutcomeCard(
                     (None, _) => ().into_any(),
                 }}
                 {again.then(|| view! {
-                    <div class="actions"><LinkButton href=from icon=Glyph::RotateCcw>"Resubmit"</LinkButton></div>
+                    <div class="actions"><LinkButton href=from icon=Glyph::RotateCcw>{t!(request.resubmit)}</LinkButton></div>
                 })}
             </div>
         </Card>
@@ -107,28 +106,27 @@ fn quorums_hold(request: &RequestView) -> bool {
 
 fn basis(request: &RequestView) -> &'static str {
     match request.basis {
-        Some(Basis::NoPolicy) => "No policy applies, so this needed no approval.",
-        Some(Basis::BreakGlass) => "A break-glass session skips its policies.",
-        Some(Basis::Quorum) | None => "Every policy is satisfied.",
+        Some(Basis::NoPolicy) => t!(request_run.approved_without_policy),
+        Some(Basis::BreakGlass) => t!(request_run.approved_by_break_glass),
+        Some(Basis::Quorum) | None => t!(request_run.approved_by_reviews),
     }
 }
 
 /// An approved request that nobody has claimed.
 #[component]
 fn Claiming(request: RequestView, moment: Moment) -> impl IntoView {
-    let lapses =
-        request.expires_at.map(|at| view! { <p>"Ready to run. Approval expires " {moment.distance(at)} "."</p> });
+    let lapses = request.expires_at.map(|at| view! { <p>{rich!(request_run.ready, when = moment.distance(at))}</p> });
     let how = if request.action.executor() == Executor::Countersign {
         let button = request.can_cancel.then(|| {
             view! {
                 <Form action={form::action::<CarryOut>()} bare=true>
                     <input type="hidden" name="request" value=request.id.to_string() />
-                    <Button icon=Glyph::Play variant=Variant::Primary>"Run now"</Button>
+                    <Button icon=Glyph::Play variant=Variant::Primary>{t!(request_run.run_now)}</Button>
                 </Form>
             }
         });
         view! {
-            <p>"Countersign couldn't run this right away. The activity shows why."</p>
+            <p>{t!(request_run.not_run_at_once)}</p>
             {button}
         }
         .into_any()
@@ -137,14 +135,14 @@ fn Claiming(request: RequestView, moment: Moment) -> impl IntoView {
         let start = (by_hand && request.can_cancel && request.blocked_by.is_empty())
             .then(|| view! { <StartForm request=request.id action=request.action /> });
         let says = match (by_hand, start.is_some()) {
-            (true, true) => "You run this yourself. Start it here, then report how it went.".to_owned(),
-            (true, false) => format!("{} runs this.", visible(&request.requester.name).0),
-            (false, _) => "The pipeline that requested this runs it, once.".to_owned(),
+            (true, true) => t!(request_run.you_run_it).to_owned(),
+            (true, false) => t!(request_run.requester_runs_it, name = visible(&request.requester.name).0),
+            (false, _) => t!(request_run.pipeline_runs_it).to_owned(),
         };
-        let summary = if by_hand { "Run it from a pipeline instead" } else { "How to claim it" };
+        let summary = if by_hand { t!(request_run.use_pipeline_summary) } else { t!(request_run.claim_summary) };
         let claim = request.can_cancel.then(|| {
             let text = curl(&request);
-            view! { <Disclosure summary><CodeBlock label="Claim with curl" wrap=true text /></Disclosure> }
+            view! { <Disclosure summary><CodeBlock label=t!(request_run.claim_label) wrap=true text /></Disclosure> }
         });
         view! {
             <p class="text-muted">{says}</p>

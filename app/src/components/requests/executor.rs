@@ -7,6 +7,7 @@ use governance::wire::executors::{ExecutionView, ExecutorRef};
 use governance::wire::requests::RequestView;
 use governance::{Executor, StateName};
 use leptos::prelude::*;
+use words::view;
 
 use super::visible::visible;
 use crate::components::plain_text::PlainText;
@@ -19,14 +20,14 @@ use crate::status::sentence;
 
 /// "executor of project api".
 fn named(executor: &ExecutorRef) -> String {
-    format!("executor of {}", visible(&executor.of).0)
+    t!(request_run.executor_of, owner = visible(&executor.of).0)
 }
 
 /// That Countersign gave a request up, as a sentence, where it failed without a report of its executor; `timeline` is
 /// what happened to it.
 pub fn given_up(timeline: &[EventView]) -> Option<String> {
     let failed = timeline.iter().rev().find(|event| event.kind == Some(EventKind::RequestFailed))?;
-    (!failed.detail["givenUp"].is_null()).then(|| format!("Countersign {}.", visible(&failed.sentence).0))
+    (!failed.detail["givenUp"].is_null()).then(|| t!(request_run.given_up, event = visible(&failed.sentence).0))
 }
 
 /// What became of a request in the hands of its executor, as a sentence.
@@ -35,10 +36,10 @@ pub fn says(request: &RequestView) -> Option<String> {
     let to = named(executor);
     match request.state {
         StateName::Approved if execution.state != ExecutionState::Failed => {
-            request.blocked_by.is_empty().then(|| format!("About to be sent to the {to}."))
+            request.blocked_by.is_empty().then(|| t!(request_run.about_to_send, executor = to))
         }
         StateName::Approved | StateName::Executing | StateName::Succeeded | StateName::Failed => {
-            Some(in_tense(request, &format!("The {to}"), &to))
+            Some(in_tense(request, &t!(request_run.runner_executor, executor = to), &to))
         }
         _ => None,
     }
@@ -49,10 +50,10 @@ pub fn carried_out(request: &RequestView) -> String {
     match &request.executor {
         _ if request.action.executor() == Executor::Countersign => in_tense(request, "Countersign", ""),
         Some(executor) => {
-            let to = format!("{}, at {}", named(executor), visible(&executor.host).0);
-            in_tense(request, &format!("The {to},"), &to)
+            let to = t!(request_run.executor_at, executor = named(executor), host = visible(&executor.host).0);
+            in_tense(request, &t!(request_run.runner_executor_at, executor = to), &to)
         }
-        None => in_tense(request, "The person or pipeline that claimed it", ""),
+        None => in_tense(request, t!(request_run.runner_claimant), ""),
     }
 }
 
@@ -68,21 +69,25 @@ fn in_tense(request: &RequestView, who: &str, to: &str) -> String {
     let acknowledged = execution.is_none_or(|execution| execution.acknowledged_at.is_some());
     match request.state {
         StateName::Pending | StateName::Approved if !by_itself && request.executor.is_none() => {
-            let when = if request.state == StateName::Pending { " once it's approved" } else { "" };
-            format!("{} can run this{when}.", visible(&request.requester.name).0)
+            let name = visible(&request.requester.name).0;
+            if request.state == StateName::Pending {
+                t!(request_run.can_run_once_approved, name)
+            } else {
+                t!(request_run.can_run, name)
+            }
         }
-        StateName::Pending if by_itself => "Runs automatically when approved.".to_owned(),
-        StateName::Pending => format!("{who} runs this as soon as it's approved."),
-        StateName::Approved if by_itself => "Runs automatically.".to_owned(),
-        StateName::Approved if is(ExecutionState::Failed) => format!("This couldn't be sent to the {to}."),
-        StateName::Approved => format!("{who} runs this next."),
-        StateName::Executing if is(ExecutionState::Sent) => format!("Sending this to the {to}."),
-        StateName::Executing => format!("{who} is running this."),
-        StateName::Succeeded => format!("{who} ran this."),
-        StateName::Failed if by_itself => "Countersign ran this, and it failed.".to_owned(),
-        StateName::Failed if acknowledged => format!("{who} reported that this failed."),
-        StateName::Failed => format!("{who} didn't accept this."),
-        StateName::Rejected | StateName::Cancelled | StateName::Expired => "Not run.".to_owned(),
+        StateName::Pending if by_itself => t!(request_run.automatic_when_approved).to_owned(),
+        StateName::Pending => t!(request_run.runs_when_approved, runner = who),
+        StateName::Approved if by_itself => t!(request_run.automatic).to_owned(),
+        StateName::Approved if is(ExecutionState::Failed) => t!(request_run.not_sent, executor = to),
+        StateName::Approved => t!(request_run.runs_next, runner = who),
+        StateName::Executing if is(ExecutionState::Sent) => t!(request_run.sending, executor = to),
+        StateName::Executing => t!(request_run.running, runner = who),
+        StateName::Succeeded => t!(request_run.ran, runner = who),
+        StateName::Failed if by_itself => t!(request_run.failed_automatically).to_owned(),
+        StateName::Failed if acknowledged => t!(request_run.reported_failure, runner = who),
+        StateName::Failed => t!(request_run.not_accepted, runner = who),
+        StateName::Rejected | StateName::Cancelled | StateName::Expired => t!(request_run.not_run).to_owned(),
     }
 }
 
@@ -104,26 +109,26 @@ pub fn ExecutionFacts(request: RequestView, moment: Moment) -> impl IntoView {
     let next = next_attempt_at.filter(|at| attempts > 0 && *at > moment.now && answer.is_some());
     // With its own result, what the executor said last is that, which stands above.
     let reported = (!detail.is_empty() && (!state.is_final() || given_up.is_some())).then_some(detail);
-    let said = if given_up.is_some() { "Last report" } else { "Reported" };
-    let answered = if attempts > 0 { "Last answer" } else { "Blocked by" };
+    let said = if given_up.is_some() { t!(request_run.last_report_term) } else { t!(request_run.reported_term) };
+    let answered = if attempts > 0 { t!(request_run.last_answer_term) } else { t!(request_run.blocked_by_term) };
     let resume = can_resume.then(|| {
         view! {
             <Form action={form::action::<ResumeExecution>()} bare=true>
                 <input type="hidden" name="request" value=request.id.to_string() />
-                <Button icon=Glyph::Play variant=Variant::Primary>"Try again now"</Button>
+                <Button icon=Glyph::Play variant=Variant::Primary>{t!(request_run.try_again)}</Button>
             </Form>
         }
     });
     view! {
         <Facts>
-            <Fact term="Execution"><ExecutionBadge state attempts /></Fact>
-            <Fact term="Executor">{visible(&executor.of).0} <p class="text-sm break-words text-muted">{visible(&executor.host).0}</p></Fact>
+            <Fact term=t!(request_run.execution_term)><ExecutionBadge state attempts /></Fact>
+            <Fact term=t!(request_run.executor_term)>{visible(&executor.of).0} <p class="text-sm break-words text-muted">{visible(&executor.host).0}</p></Fact>
             {reported.map(|detail| view! { <Fact term=said><PlainText text=detail /></Fact> })}
-            {(attempts > 0).then(|| view! { <Fact term="Attempts">{attempts}</Fact> })}
+            {(attempts > 0).then(|| view! { <Fact term=t!(request_run.attempts_term)>{attempts}</Fact> })}
             {answer.map(|answer| view! { <Fact term=answered>{visible(&answer).0}</Fact> })}
-            {next.map(|at| view! { <Fact term="Next attempt">{moment.distance(at)}</Fact> })}
+            {next.map(|at| view! { <Fact term=t!(request_run.next_attempt_term)>{moment.distance(at)}</Fact> })}
             {deadline.map(|at| view! {
-                <Fact term=if waits { "Must acknowledge" } else { "Must report a result" }>{moment.distance(at)}</Fact>
+                <Fact term=if waits { t!(request_run.must_acknowledge_term) } else { t!(request_run.must_report_term) }>{moment.distance(at)}</Fact>
             })}
         </Facts>
         {resume}

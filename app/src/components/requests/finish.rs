@@ -2,12 +2,13 @@
 
 use governance::wire::requests::FinishView;
 use leptos::prelude::*;
+use words::view;
 
 /// "Can be completed by: Ana, one of SRE, and one tech-lead." Nothing where nothing is open.
 #[component]
 pub fn FinishLine(finish: FinishView) -> impl IntoView {
-    let few = if finish.proven { "" } else { " Fewer could be enough." };
+    let few = if finish.proven { "" } else { t!(request.fewer_could_be_enough) };
     (!finish.members.is_empty()).then(|| {
-        view! { <p class="text-sm">"Can be completed by: " <strong>{finish.says}</strong> "." {few}</p> }
+        view! { <p class="text-sm">{rich!(request.can_be_completed_by, people = <strong>{finish.says}</strong>)} {few}</p> }
     })
 }

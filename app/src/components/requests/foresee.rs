@@ -2,6 +2,7 @@
 
 use governance::Action;
 use leptos::prelude::*;
+use words::view;
 
 use super::foreseen::ForeseenView;
 use crate::form;
@@ -26,15 +27,15 @@ pub fn Foresee(
         <FormAnswer form action={form::action::<ForeseeRequest>()} fields=FIELDS>
             <section class="card card-flush">
                 <div class="card-header">
-                    <h2>"Approvals required"</h2>
+                    <h2>{t!(new_request.preview_title)}</h2>
                     <div class="actions" data-unscripted="">
-                        <Button form name="intent" value="preview" size=Size::Small icon=Glyph::Eye>"Preview"</Button>
+                        <Button form name="intent" value="preview" size=Size::Small icon=Glyph::Eye>{t!(new_request.preview_button)}</Button>
                     </div>
                 </div>
                 <div aria-live="polite"><ForeseeAnswer action answer=first /></div>
             </section>
             <template>
-                <p class="p-4 text-muted">"Can't reach the server. Check your connection and try again."</p>
+                <p class="p-4 text-muted">{t!(new_request.preview_offline)}</p>
             </template>
         </FormAnswer>
     }
@@ -53,7 +54,7 @@ pub fn ForeseeAnswer(
         None => view! {
             <p class="flex gap-2 p-4 text-muted">
                 <Icon glyph=Glyph::Eye class="icon mt-0.5" />
-                "Choose an action and a target to see which policies apply and who can approve."
+                {t!(new_request.preview_empty)}
             </p>
         }
         .into_any(),
@@ -73,14 +74,14 @@ fn suits(key: &str, fits: bool) -> Option<impl IntoView + use<>> {
     let action: Action = key.parse().ok()?;
     let known = actions::known();
     let targets = actions::targets_in_words(&known.definition(action)?.targets);
-    let targets = (!fits).then(|| format!("Target: {targets}."));
+    let targets = (!fits).then(|| t!(new_request.allowed_targets, targets));
     let custom = match action {
         Action::Custom(key) => known.custom_action(key),
         _ => None,
     };
     let schema = custom.is_some_and(|custom| custom.payload_schema.is_some()).then(|| {
         let href = actions::page_of(action);
-        view! { "The payload must be JSON that matches " <a class="link" href=href>"its schema"</a> "." }
+        view! { {rich!(new_request.schema_required, link = <a class="link" href=href>{t!(new_request.schema_link)}</a>)} }
     });
     (targets.is_some() || schema.is_some()).then(|| view! { <p class="px-4 pt-4">{targets} {schema}</p> })
 }

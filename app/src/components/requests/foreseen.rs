@@ -2,6 +2,7 @@
 
 use governance::gate::Gate;
 use leptos::prelude::*;
+use words::view;
 
 use super::finish::FinishLine;
 use super::policies::absences;
@@ -17,25 +18,22 @@ const NAMED: usize = 8;
 pub fn ForeseenView(foreseen: Foreseen) -> impl IntoView {
     let (tone, title, text) = match (foreseen.gate, foreseen.policies.iter().filter(|policy| !policy.observed).count())
     {
-        (Gate::Blocked, _) => (Tone::Danger, "This request is blocked".to_owned(), foreseen.violations.join(". ")),
+        (Gate::Blocked, _) => (Tone::Danger, t!(new_request.blocked_title).to_owned(), foreseen.violations.join(". ")),
         (Gate::Allowed, _) => {
-            (Tone::Ok, "No approval needed".to_owned(), "No policy applies to this action and target now.".to_owned())
+            (Tone::Ok, t!(new_request.no_approval_title).to_owned(), t!(new_request.no_policy_applies).to_owned())
         }
         (Gate::Bypassed, policies) => {
-            (Tone::Hazard, "No approval needed".to_owned(), bypasses(policies, &foreseen.freezes))
+            (Tone::Hazard, t!(new_request.no_approval_title).to_owned(), bypasses(policies, &foreseen.freezes))
         }
-        (Gate::Pending, 1) => (Tone::Info, "Approval needed".to_owned(), "1 policy applies.".to_owned()),
-        (Gate::Pending, many) => (Tone::Info, "Approval needed".to_owned(), format!("{many} policies apply.")),
+        (Gate::Pending, count) => {
+            (Tone::Info, t!(new_request.approval_title).to_owned(), t!(new_request.policies_apply, count))
+        }
     };
     let others = (!foreseen.others.is_empty()).then(|| {
         let count = foreseen.others.len();
         let lines =
             foreseen.others.into_iter().map(|(policy, why)| view! { <li>{policy} ": " {why}</li> }).collect_view();
-        let summary = if count == 1 {
-            "Show 1 policy that doesn't apply".to_owned()
-        } else {
-            format!("Show {count} policies that don't apply")
-        };
+        let summary = t!(new_request.show_other_policies, count);
         view! {
             <div class="px-4">
                 <Disclosure summary><ul class="grid gap-1 text-sm text-muted">{lines}</ul></Disclosure>
@@ -58,29 +56,21 @@ pub fn ForeseenView(foreseen: Foreseen) -> impl IntoView {
 
 /// What break-glass bypasses: so many policies, and these freezes.
 fn bypasses(policies: usize, said: &[String]) -> String {
-    let policies = match policies {
-        0 => None,
-        1 => Some("1 policy".to_owned()),
-        many => Some(format!("{many} policies")),
-    };
-    let freezes = match said {
-        [] => None,
-        [_] => Some("a freeze".to_owned()),
-        many => Some(format!("{} freezes", many.len())),
-    };
+    let policies = (policies > 0).then(|| t!(new_request.skipped_policies, count = policies));
+    let freezes = (!said.is_empty()).then(|| t!(new_request.skipped_freezes, count = said.len()));
     let what: Vec<String> = policies.into_iter().chain(freezes).collect();
     let which: String = said.iter().map(|freeze| format!(" {freeze}.")).collect();
-    format!("Your break-glass session skips {}.{which}", what.join(" and "))
+    t!(new_request.session_skips, skipped = what.join(t!(new_request.skipped_separator)), freezes = which)
 }
 
 fn policy(policy: ForeseenPolicy) -> impl IntoView {
     let count = policy.eligible.len();
     let who = match count {
-        0 => "No one can approve.".to_owned(),
-        1..=NAMED => format!("Can approve: {}.", policy.eligible.join(", ")),
-        _ => format!("Can approve: {} and {} others.", policy.eligible[..NAMED].join(", "), count - NAMED),
+        0 => t!(new_request.no_approvers).to_owned(),
+        1..=NAMED => t!(new_request.approvers, names = policy.eligible.join(", ")),
+        _ => t!(new_request.many_approvers, names = policy.eligible[..NAMED].join(", "), count = count - NAMED),
     };
-    let badge = policy.observed.then(|| view! { <Badge icon=Glyph::Eye>"Test mode"</Badge> });
+    let badge = policy.observed.then(|| view! { <Badge icon=Glyph::Eye>{t!(new_request.test_mode)}</Badge> });
     view! {
         <div class="policy">
             <div class="policy-head">
@@ -91,7 +81,7 @@ fn policy(policy: ForeseenPolicy) -> impl IntoView {
             <p class="policy-why">{who}</p>
             {absences(&policy.away)}
             {policy.infeasible.into_iter().map(|reason| view! {
-                <Notice tone=Tone::Warn title="Not enough people can approve this"><p>{reason}</p></Notice>
+                <Notice tone=Tone::Warn title=t!(new_request.not_enough_approvers)><p>{reason}</p></Notice>
             }).collect_view()}
         </div>
     }

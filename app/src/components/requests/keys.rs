@@ -2,6 +2,7 @@
 //! page (WCAG 2.1.4).
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Button, Dialog, Glyph, Script, Variant};
 
@@ -10,13 +11,13 @@ const HELP: &str = "keys";
 
 /// Each key, and what it does.
 const KEYS: [(&str, &str); 7] = [
-    ("j", "Next request"),
-    ("k", "Previous request"),
-    ("o", "Open the request"),
-    ("Enter", "Open the request"),
-    ("x", "Select request"),
-    ("/", "Search"),
-    ("?", "This help"),
+    ("j", t!(inbox.shortcut_next)),
+    ("k", t!(inbox.shortcut_previous)),
+    ("o", t!(inbox.shortcut_open)),
+    ("Enter", t!(inbox.shortcut_open)),
+    ("x", t!(inbox.shortcut_select)),
+    ("/", t!(inbox.shortcut_search)),
+    ("?", t!(inbox.shortcut_help)),
 ];
 
 /// The keys of a list of requests, with a button that explains them. A page without it has none.
@@ -30,14 +31,13 @@ pub fn Keys(
     });
     view! {
         <list-keys class="keys" list=list>
-            <Button opens=HELP variant=Variant::Ghost icon=Glyph::Keyboard label="Keyboard shortcuts" />
-            <Dialog id=HELP title="Keyboard shortcuts">
+            <Button opens=HELP variant=Variant::Ghost icon=Glyph::Keyboard label=t!(inbox.shortcuts_title) />
+            <Dialog id=HELP title=t!(inbox.shortcuts_title)>
                 <dl class="facts keys-list">{keys}</dl>
                 <p class="text-sm text-muted">
-                    "There are no shortcuts for approving or rejecting. "
-                    <a class="link" href="/account#shortcuts">"Turn off shortcuts"</a>
+                    {rich!(inbox.shortcuts_note, link = <a class="link" href="/account#shortcuts">{t!(inbox.turn_off_shortcuts)}</a>)}
                 </p>
-                <div class="dialog-footer"><Button closes=HELP>"Close"</Button></div>
+                <div class="dialog-footer"><Button closes=HELP>{t!(inbox.close)}</Button></div>
             </Dialog>
         </list-keys>
         <Script name="list-keys.js" text=include_str!("../../../../public/list-keys.js") />

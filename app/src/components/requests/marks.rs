@@ -5,6 +5,7 @@ use governance::letters::capital;
 use governance::wire::requests::RequestView;
 use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
+use words::view;
 
 use super::visible::visible;
 use crate::kit::{Badge, Glyph, Tone};
@@ -53,21 +54,21 @@ pub fn RiskBadge(
         Risk::Medium => (Tone::Neutral, Glyph::Circle),
     };
     let word = capital(risk.word());
-    let says = if brief { word } else { format!("{word} risk") };
+    let says = if brief { word } else { t!(request.risk_badge, level = word) };
     view! { <Badge tone icon large>{says}</Badge> }
 }
 
 /// The colour and icon of a state.
 pub fn state_mark(state: StateName) -> (Tone, Glyph, &'static str) {
     match state {
-        StateName::Pending => (Tone::Accent, Glyph::Clock, "Pending"),
-        StateName::Approved => (Tone::Ok, Glyph::CheckCheck, "Approved"),
-        StateName::Executing => (Tone::Info, Glyph::Play, "Executing"),
-        StateName::Succeeded => (Tone::Ok, Glyph::CircleCheck, "Succeeded"),
-        StateName::Failed => (Tone::Danger, Glyph::CircleX, "Failed"),
-        StateName::Rejected => (Tone::Danger, Glyph::X, "Rejected"),
-        StateName::Cancelled => (Tone::Neutral, Glyph::Ban, "Cancelled"),
-        StateName::Expired => (Tone::Warn, Glyph::Hourglass, "Expired"),
+        StateName::Pending => (Tone::Accent, Glyph::Clock, t!(request.state_pending)),
+        StateName::Approved => (Tone::Ok, Glyph::CheckCheck, t!(request.state_approved)),
+        StateName::Executing => (Tone::Info, Glyph::Play, t!(request.state_executing)),
+        StateName::Succeeded => (Tone::Ok, Glyph::CircleCheck, t!(request.state_succeeded)),
+        StateName::Failed => (Tone::Danger, Glyph::CircleX, t!(request.state_failed)),
+        StateName::Rejected => (Tone::Danger, Glyph::X, t!(request.state_rejected)),
+        StateName::Cancelled => (Tone::Neutral, Glyph::Ban, t!(request.state_cancelled)),
+        StateName::Expired => (Tone::Warn, Glyph::Hourglass, t!(request.state_expired)),
     }
 }
 
@@ -93,5 +94,5 @@ pub fn StaleBadge(
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
-    view! { <Badge tone=Tone::Warn icon=Glyph::Hourglass large>"Stale"</Badge> }
+    view! { <Badge tone=Tone::Warn icon=Glyph::Hourglass large>{t!(request.stale)}</Badge> }
 }

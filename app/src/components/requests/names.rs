@@ -4,6 +4,7 @@ use governance::ids::MemberId;
 use governance::wire::Ref;
 use governance::wire::requests::CanApprove;
 use leptos::prelude::*;
+use words::view;
 
 use super::visible::visible;
 use crate::form::Filled;
@@ -16,7 +17,10 @@ const FIELD: &str = "onBehalfOf";
 pub fn delegate_badge(can: &CanApprove, me: MemberId) -> Option<AnyView> {
     let names: Vec<String> = can.names.iter().map(|name| visible(&name.name).0).collect();
     let only = !names.is_empty() && can.names.iter().all(|name| name.id != me.0);
-    only.then(|| view! { <Badge icon=Glyph::ArrowRightLeft>{format!("For {}", names.join(", "))}</Badge> }.into_any())
+    only.then(|| {
+        view! { <Badge icon=Glyph::ArrowRightLeft>{t!(decision.for_people_badge, names = names.join(", "))}</Badge> }
+            .into_any()
+    })
 }
 
 /// The part of a review form that says for whom the reader decides: to be chosen where there are several. Nothing where it
@@ -28,15 +32,17 @@ pub fn name_field(names: &[Ref], me: MemberId, form: &Filled, fixed: bool) -> Op
     let selected = chosen.id.to_string();
     if fixed || names.len() == 1 {
         let whose = (chosen.id != me.0).then(|| {
-            let says = format!("You decide for {}, who is away.", visible(&chosen.name).0);
+            let says = t!(decision.deciding_for, name = visible(&chosen.name).0);
             view! { <p class="decision-name text-muted">{says}</p> }
         });
         return Some(view! { <input type="hidden" name=FIELD value=selected /> {whose} }.into_any());
     }
-    let label = |name: &Ref| if name.id == me.0 { "For myself".to_owned() } else { format!("For {}", name.name) };
+    let label = |name: &Ref| {
+        if name.id == me.0 { t!(decision.for_myself).to_owned() } else { t!(decision.for_person, name = name.name) }
+    };
     let choices: Vec<Choice> = names.iter().map(|name| Choice::new(name.id.to_string(), label(name))).collect();
     let field = view! {
-        <Field name=FIELD label="Decide for" class="decision-name" error=form.error(FIELD)>
+        <Field name=FIELD label=t!(decision.decide_for_label) class="decision-name" error=form.error(FIELD)>
             <Select choices selected />
         </Field>
     };

@@ -3,6 +3,7 @@
 use governance::StateName;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form;
 use crate::kit::{Button, Form, Notice, Size, Tone};
@@ -29,12 +30,11 @@ pub fn NewerVersions(
         let lines: Vec<_> = newer
             .into_iter()
             .map(|(policy, version)| {
-                let compare =
-                    format!("/approval-policies/{}/versions?from={}&to={version}", policy.id, policy.version);
+                let compare = format!("/approval-policies/{}/versions?from={}&to={version}", policy.id, policy.version);
                 view! {
                     <li>
-                        {format!("{} is at version {version}. This request uses version {}. ", policy.name, policy.version)}
-                        <a class="link" href=compare>"Compare"</a>
+                        {t!(request.newer_policy_text, policy = policy.name, newest = version, used = policy.version)}
+                        <a class="link" href=compare>{t!(request.compare)}</a>
                     </li>
                 }
             })
@@ -44,15 +44,14 @@ pub fn NewerVersions(
                 <Form action={form::action::<ReevaluateRequest>()}>
                     <input type="hidden" name="request" value=id />
                     <div class="actions">
-                        <Button size=Size::Small>"Re-evaluate"</Button>
-                        <span class="text-sm">"Reviews are kept. Otherwise, the request keeps the version it started \
-                            with."</span>
+                        <Button size=Size::Small>{t!(request.reevaluate)}</Button>
+                        <span class="text-sm">{t!(request.reevaluate_hint)}</span>
                     </div>
                 </Form>
             }
         });
         view! {
-            <Notice tone=Tone::Info title="A policy has a newer version">
+            <Notice tone=Tone::Info title=t!(request.newer_policy_title)>
                 <ul>{lines}</ul>
                 {act}
             </Notice>

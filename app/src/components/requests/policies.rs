@@ -7,6 +7,7 @@ use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::requests::{BindingRef, FinishView, PolicyProgress};
 use leptos::prelude::*;
+use words::view;
 
 use super::finish::FinishLine;
 use super::fold::Fold;
@@ -34,8 +35,8 @@ pub fn PoliciesCard(
 ) -> impl IntoView {
     if policies.is_empty() && observed.is_empty() {
         return view! {
-            <Fold title="Policies">
-                <EmptyState icon=Glyph::ShieldCheck title="No policy applies" text="This action needs no approval here." />
+            <Fold title=t!(request.policies_title)>
+                <EmptyState icon=Glyph::ShieldCheck title=t!(request.no_policy_title) text=t!(request.no_policy_text) />
             </Fold>
         }
         .into_any();
@@ -47,7 +48,7 @@ pub fn PoliciesCard(
         policies.into_iter().map(|policy| view! { <PolicyStanding policy pending bypassed /> }).collect_view();
     let observed = observed.into_iter().map(|policy| view! { <ObservedPolicy policy /> }).collect_view();
     let finish = finish.map(|finish| view! { <div class="policy"><FinishLine finish /></div> });
-    view! { <Fold title="Policies" open>{finish} {enforced} {observed}</Fold> }.into_any()
+    view! { <Fold title=t!(request.policies_title) open>{finish} {enforced} {observed}</Fold> }.into_any()
 }
 
 /// One policy that gates.
@@ -61,13 +62,13 @@ pub fn PolicyStanding(
     bypassed: bool,
 ) -> impl IntoView {
     let badge = if bypassed {
-        view! { <Badge tone=Tone::Hazard icon=Glyph::Siren>"Skipped"</Badge> }.into_any()
+        view! { <Badge tone=Tone::Hazard icon=Glyph::Siren>{t!(request.policy_skipped)}</Badge> }.into_any()
     } else if policy.satisfied {
-        view! { <Badge tone=Tone::Ok icon=Glyph::Check>"Satisfied"</Badge> }.into_any()
+        view! { <Badge tone=Tone::Ok icon=Glyph::Check>{t!(request.policy_satisfied)}</Badge> }.into_any()
     } else {
         let tone = if pending { Tone::Accent } else { Tone::Neutral };
         let (done, total) = steps(&policy);
-        view! { <Badge tone icon=Glyph::Clock>{format!("{done} of {total}")}</Badge> }.into_any()
+        view! { <Badge tone icon=Glyph::Clock>{t!(request.progress, done, total)}</Badge> }.into_any()
     };
     let open = pending && !policy.satisfied;
     let requirements = policy.finding.because.iter().map(|finding| requirement(finding, open)).collect_view();
@@ -84,12 +85,12 @@ pub fn PolicyStanding(
                 {stuck.into_iter().map(|reason| view! {
                     <li class="requirement requirement-blocked">
                         <Icon glyph=Glyph::TriangleAlert class="icon-sm" />
-                        <span>"Not enough people can approve this: " {reason}</span>
+                        <span>{rich!(request.not_enough_approvers, reason)}</span>
                     </li>
                 }).collect_view()}
             </ul>
             {uncounted.into_iter().map(|approval| view! {
-                <p class="policy-why">{format!("{} approved, but {}.", visible(&approval.by.name).0, visible(&approval.reason).0)}</p>
+                <p class="policy-why">{t!(request.approval_not_counted, name = visible(&approval.by.name).0, reason = visible(&approval.reason).0)}</p>
             }).collect_view()}
             {who.map(|who| view! { <p class="policy-why">{who}</p> })}
             {absences(&away)}
@@ -100,15 +101,15 @@ pub fn PolicyStanding(
 /// One policy that only watches.
 #[component]
 fn ObservedPolicy(policy: PolicyProgress) -> impl IntoView {
-    let badge = view! { <Badge icon=Glyph::Eye>"Test mode"</Badge> }.into_any();
+    let badge = view! { <Badge icon=Glyph::Eye>{t!(request.test_mode)}</Badge> }.into_any();
     let verdict = match policy.missing.first() {
-        None => "It has enough approvals.".to_owned(),
-        Some(missing) => format!("It would need {missing}."),
+        None => t!(request.has_enough_approvals).to_owned(),
+        Some(missing) => t!(request.would_need, missing),
     };
     view! {
         <div class="policy">
             {head(&policy, badge)}
-            <p class="policy-why">"Would have required approval. " {why(&policy)} " " {verdict}</p>
+            <p class="policy-why">{rich!(request.would_have_required, why = why(&policy), verdict)}</p>
         </div>
     }
 }
@@ -118,7 +119,7 @@ fn head(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use<> {
         <div class="policy-head">
             <div>
                 <a class="policy-name link-quiet" href=format!("/approval-policies/{}", policy.id)>{policy.name.clone()}</a>
-                <span class="policy-why">{format!(" v{}", policy.version)}</span>
+                <span class="policy-why">{t!(request.policy_version, version = policy.version)}</span>
             </div>
             {badge}
         </div>
@@ -128,22 +129,22 @@ fn head(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use<> {
 /// "Bound to environment api / production. Applies from 18:00 to 09:00 (UTC)."
 fn why(policy: &PolicyProgress) -> String {
     let place = |binding: &BindingRef| match binding.level {
-        Scope::Organization => "the organization".to_owned(),
+        Scope::Organization => t!(request.the_organization).to_owned(),
         level => format!("{level} {}", binding.name),
     };
-    let bound = policy.bindings.iter().map(place).collect::<Vec<_>>().join(" and ");
+    let bound = policy.bindings.iter().map(place).collect::<Vec<_>>().join(t!(request.places_separator));
     let when = match policy.conditions.as_str() {
-        "always" => "Always applies.".to_owned(),
-        conditions => format!("Applies {conditions}."),
+        "always" => t!(request.always_applies).to_owned(),
+        conditions => t!(request.applies_when, conditions),
     };
-    format!("Bound to {bound}. {when}")
+    t!(request.bound_to, places = bound, when)
 }
 
 fn requirement(finding: &Finding, open: bool) -> AnyView {
     let (class, glyph, word) = match (finding.holds, open) {
-        (true, _) => ("requirement requirement-met", Glyph::CircleCheck, "Met: "),
-        (false, true) => ("requirement", Glyph::CircleDashed, "Missing: "),
-        (false, false) => ("requirement", Glyph::Circle, "Not met: "),
+        (true, _) => ("requirement requirement-met", Glyph::CircleCheck, t!(request.requirement_met)),
+        (false, true) => ("requirement", Glyph::CircleDashed, t!(request.requirement_missing)),
+        (false, false) => ("requirement", Glyph::Circle, t!(request.requirement_not_met)),
     };
     // "0 of 2 approvals: needs 2 approvals" says it twice.
     let says = match finding.rule {
@@ -170,9 +171,9 @@ pub fn absences(away: &[Absence]) -> AnyView {
 fn who(eligible: &[Ref]) -> String {
     let names: Vec<&str> = eligible.iter().map(|member| member.name.as_str()).collect();
     match names.as_slice() {
-        [] => "No one else can approve.".to_owned(),
-        [one] => format!("{one} can approve."),
-        [rest @ .., last] if names.len() <= NAMED => format!("{} or {last} can approve.", rest.join(", ")),
-        names => format!("{} or {} others can approve.", names[..NAMED].join(", "), names.len() - NAMED),
+        [] => t!(request.no_approvers).to_owned(),
+        [one] => t!(request.one_approver, name = one),
+        [rest @ .., last] if names.len() <= NAMED => t!(request.several_approvers, names = rest.join(", "), last),
+        names => t!(request.many_approvers, names = names[..NAMED].join(", "), count = names.len() - NAMED),
     }
 }

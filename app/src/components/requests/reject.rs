@@ -1,8 +1,9 @@
 //! Rejecting, with a reason, and its milder alternative: requesting changes.
 
 use leptos::prelude::*;
+use words::view;
 
-use super::review::{many, sent, typed};
+use super::review::{sent, typed};
 use crate::components::markdown;
 use crate::form::Filled;
 use crate::kit::{Button, Dialog, Field, Glyph, TextArea, Tone, Variant};
@@ -23,8 +24,8 @@ impl Rejected {
     /// "Reject #48", "Reject all 3 requests".
     fn title(self) -> String {
         match self {
-            Self::One(number) => format!("Reject #{number}"),
-            Self::Many(count) => format!("Reject {}", many(count)),
+            Self::One(number) => t!(decision.reject_title, number),
+            Self::Many(count) => t!(decision.reject_all_title, count),
         }
     }
 }
@@ -37,7 +38,7 @@ pub fn is_rejecting(form: &Filled) -> bool {
 /// The question before a rejection. It is a part of the review form, so that a comment that was typed there goes along.
 #[component]
 pub fn RejectDialog(rejected: Rejected) -> impl IntoView {
-    let cancel = view! { <Button closes=REJECT variant=Variant::Ghost>"Cancel"</Button> }.into_any();
+    let cancel = view! { <Button closes=REJECT variant=Variant::Ghost>{t!(decision.cancel)}</Button> }.into_any();
     view! {
         <Dialog id=REJECT title=format!("{}?", rejected.title())>
             <div class="form">{question(rejected, &Filled::default(), cancel)}</div>
@@ -49,7 +50,8 @@ pub fn RejectDialog(rejected: Rejected) -> impl IntoView {
 #[component]
 pub fn RejectQuestion(rejected: Rejected, form: Filled) -> impl IntoView {
     // It leads back to the review with all that was typed.
-    let cancel = view! { <Button name="verdict" value="back" variant=Variant::Ghost>"Cancel"</Button> }.into_any();
+    let cancel =
+        view! { <Button name="verdict" value="back" variant=Variant::Ghost>{t!(decision.cancel)}</Button> }.into_any();
     view! {
         <p class="font-medium">{format!("{}?", rejected.title())}</p>
         {question(rejected, &form, cancel)}
@@ -59,19 +61,19 @@ pub fn RejectQuestion(rejected: Rejected, form: Filled) -> impl IntoView {
 fn question(rejected: Rejected, form: &Filled, cancel: AnyView) -> AnyView {
     let (says, changes) = match rejected {
         Rejected::One(_) => (
-            "Rejecting closes the request. If you request changes instead, it stays open and you can still decide.",
-            Some(view! { <Button guarded=true name="verdict" value="changes">"Request changes"</Button> }),
+            t!(decision.reject_text),
+            Some(view! { <Button guarded=true name="verdict" value="changes">{t!(decision.request_changes)}</Button> }),
         ),
-        Rejected::Many(_) => ("Rejecting closes these requests. The reason is recorded with each of them.", None),
+        Rejected::Many(_) => (t!(decision.reject_all_text), None),
     };
     let (typed, error) = (typed(form), form.error("reason").or_else(|| form.error("comment")));
     view! {
         <div role="status"></div>
-        {sent("reject", Glyph::CircleX, Tone::Danger, "You rejected this")}
-        {sent("changes", Glyph::MessageSquare, Tone::Warn, "You requested changes")}
+        {sent("reject", Glyph::CircleX, Tone::Danger, t!(decision.sending_rejection))}
+        {sent("changes", Glyph::MessageSquare, Tone::Warn, t!(decision.sending_changes))}
         <div class="form" data-unsent="">
             <p class="text-muted">{says}</p>
-            <Field name="reason" label="Reason" required=true hint=markdown::HINT error>
+            <Field name="reason" label=t!(decision.reason_label) required=true hint=markdown::HINT error>
                 <TextArea rows=3 value=typed />
             </Field>
             <div class="dialog-footer">

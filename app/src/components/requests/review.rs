@@ -4,6 +4,7 @@ use governance::ids::{MemberId, RequestId};
 use governance::wire::Ref;
 use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
+use words::view;
 
 use super::names::name_field;
 use super::reject::{REJECT, RejectDialog, RejectQuestion, Rejected, is_rejecting};
@@ -67,19 +68,19 @@ pub fn ReviewForm(
     } else {
         view! {
             <div role="status"></div>
-            {sent("approve", Glyph::CircleCheck, Tone::Ok, "You approved this request")}
+            {sent("approve", Glyph::CircleCheck, Tone::Ok, t!(decision.sending_approval))}
             <div class="form decision-fields" data-unsent="">
                 <SupersededChoice number newer=superseded_by />
                 {name}
                 {step_up.map(|ways| view! { <StepUp ways only="approve" form=form.clone() /> })}
-                <Field name="comment" label="Comment" error=form.error("comment")>
-                    <TextArea rows=1 placeholder="Add a comment" value=typed(&form) />
+                <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
+                    <TextArea rows=1 placeholder=t!(decision.comment_placeholder) value=typed(&form) />
                 </Field>
                 <div class="review-buttons">
                     <Button variant=Variant::Primary size=Size::Large icon=Glyph::Check name="verdict" value="approve">
-                        "Approve"
+                        {t!(decision.approve)}
                     </Button>
-                    <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT>"Reject…"</Button>
+                    <Button variant=Variant::DangerQuiet size=Size::Large icon=Glyph::X opens=REJECT>{t!(decision.reject)}</Button>
                 </div>
             </div>
             <RejectDialog rejected />
@@ -116,13 +117,13 @@ pub fn ReviewManyForm(
     let fields = if is_rejecting(&form) {
         view! { <RejectQuestion rejected form /> }.into_any()
     } else {
-        let all = if requests.len() == 1 { String::new() } else { format!(" all {}", requests.len()) };
-        let (approve, reject) = (format!("Approve{all}"), format!("Reject{all}…"));
+        let count = requests.len();
+        let (approve, reject) = (t!(decision.approve_all, count), t!(decision.reject_all, count));
         let comment = if form.refused.is_some() { typed(&form) } else { said };
         view! {
             <div class="form decision-fields">
-                <Field name="comment" label="Comment" error=form.error("comment")>
-                    <TextArea rows=1 placeholder="Add a comment to each request" value=comment />
+                <Field name="comment" label=t!(decision.comment_label) error=form.error("comment")>
+                    <TextArea rows=1 placeholder=t!(decision.comment_each_placeholder) value=comment />
                 </Field>
                 {step_up.map(|ways| view! { <StepUp ways only="approve" form=form.clone() /> })}
                 <div class="review-buttons">
@@ -133,7 +134,7 @@ pub fn ReviewManyForm(
                 </div>
             </div>
             <p class="sr-only" role="status"></p>
-            <template data-verdict="approve">"Your reviews are being recorded"</template>
+            <template data-verdict="approve">{t!(decision.sending_reviews)}</template>
             <RejectDialog rejected />
         }
         .into_any()
@@ -147,14 +148,6 @@ pub fn ReviewManyForm(
             </Form>
         </review-form>
         <ReviewScript />
-    }
-}
-
-/// "1 request", "all 3 requests".
-pub(super) fn many(count: usize) -> String {
-    match count {
-        1 => "1 request".to_owned(),
-        many => format!("all {many} requests"),
     }
 }
 
@@ -174,7 +167,7 @@ pub(super) fn sent(verdict: &'static str, glyph: Glyph, tone: Tone, says: &'stat
         <template data-verdict=verdict>
             <p class=format!("review-sent {}", tone.class())>
                 <Icon glyph />
-                <span><strong>{says}</strong> <span class="text-muted">" · being recorded"</span></span>
+                <span><strong>{says}</strong> <span class="text-muted">{t!(decision.being_recorded)}</span></span>
             </p>
         </template>
     }

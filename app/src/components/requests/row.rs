@@ -6,6 +6,7 @@ use governance::request::Verdict;
 use governance::wire::requests::{RequestView, TargetView};
 use governance::{Action, Risk, StateName};
 use leptos::prelude::*;
+use words::view;
 
 use super::marks::{RiskBadge, StaleBadge, StateBadge, action_glyph};
 use super::names::delegate_badge;
@@ -66,8 +67,8 @@ pub fn RequestRow(
     };
     let emergency = request.bypass.is_some() || request.action == Action::BreakGlassInitiate;
     let through = match &request.opened_by {
-        Some(owner) => format!(" through {}", visible(&owner.name).0),
-        None if request.via_token => " through a token".to_owned(),
+        Some(owner) => t!(inbox.through_owner, owner = visible(&owner.name).0),
+        None if request.via_token => t!(inbox.through_token).to_owned(),
         None => String::new(),
     };
     view! {
@@ -139,7 +140,7 @@ fn chooser(request: &RequestView) -> AnyView {
                 data-action=action
                 data-digest=digest
             />
-            <span class="sr-only">{format!("Select #{}", request.number)}</span>
+            <span class="sr-only">{t!(inbox.select_label, number = request.number)}</span>
         </label>
     }
     .into_any()
@@ -148,22 +149,22 @@ fn chooser(request: &RequestView) -> AnyView {
 /// That its time is nearly over.
 fn soon(request: &RequestView, moment: Moment) -> Option<impl IntoView + use<>> {
     let ends = request.expires_at.filter(|ends| *ends - moment.now <= SOON)?;
-    let what = if request.state == StateName::Approved { "Approval expires " } else { "Expires " };
+    let what = if request.state == StateName::Approved { t!(inbox.approval_expires) } else { t!(inbox.expires) };
     Some(view! { <span class="row-soon">{what} {moment.distance(ends)}</span> })
 }
 
 /// The mark of a pending request: what the reader may do, or why not.
 fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
     if request.can_approve.eligible {
-        return view! { <Badge plain=true tone=Tone::Accent icon=Glyph::CircleCheck>"You can approve"</Badge> }
+        return view! { <Badge plain=true tone=Tone::Accent icon=Glyph::CircleCheck>{t!(inbox.can_approve)}</Badge> }
             .into_any();
     }
     let mine = request.reviews.iter().find(|review| review.by.id == me.0);
     let (tone, icon, says) = match mine.map(|review| review.verdict) {
-        Some(Verdict::Approve) => (Tone::Ok, Glyph::Check, "You approved"),
-        Some(Verdict::Reject) => (Tone::Danger, Glyph::X, "You rejected"),
-        None if request.requester.id == me.0 => (Tone::Neutral, Glyph::User, "Your request"),
-        None => (Tone::Neutral, Glyph::Lock, "Not an approver"),
+        Some(Verdict::Approve) => (Tone::Ok, Glyph::Check, t!(inbox.you_approved)),
+        Some(Verdict::Reject) => (Tone::Danger, Glyph::X, t!(inbox.you_rejected)),
+        None if request.requester.id == me.0 => (Tone::Neutral, Glyph::User, t!(inbox.your_request)),
+        None => (Tone::Neutral, Glyph::Lock, t!(inbox.not_an_approver)),
     };
     let why = request.can_approve.reason.clone().unwrap_or_default();
     // What opens by a tap, a key or a click: a title would be for those with a mouse alone.
@@ -172,7 +173,7 @@ fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
             <summary>
                 <Badge plain=true tone icon>{says}</Badge>
                 <Icon glyph=Glyph::ChevronDown class="icon-sm" />
-                <span class="sr-only">": why you can't approve"</span>
+                <span class="sr-only">{t!(inbox.why_not_label)}</span>
             </summary>
             <p>{why}</p>
         </details>

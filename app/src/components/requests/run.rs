@@ -4,6 +4,7 @@ use governance::Action;
 use governance::action::Definition;
 use governance::ids::{ClaimId, RequestId};
 use leptos::prelude::*;
+use words::view;
 
 use crate::form;
 use crate::kit::{Button, Field, Form, Glyph, TextArea, Variant};
@@ -15,7 +16,7 @@ pub fn StartForm(request: RequestId, action: Action) -> impl IntoView {
     view! {
         <Form action={form::action::<StartRun>()} bare=true>
             <input type="hidden" name="request" value=request.to_string() />
-            <Button icon=Glyph::Play variant=Variant::Primary>{Definition::of_built_in(action).map_or("Start now", Definition::start)}</Button>
+            <Button icon=Glyph::Play variant=Variant::Primary>{Definition::of_built_in(action).map_or(t!(request_run.start_now), Definition::start)}</Button>
         </Form>
     }
 }
@@ -28,12 +29,12 @@ pub fn ReportForm(request: RequestId, claim: ClaimId) -> impl IntoView {
         <Form action={form::action::<FinishRun>()}>
             <input type="hidden" name="request" value=request.to_string() />
             <input type="hidden" name="claim" value=claim.to_string() />
-            <Field name="detail" label="What happened" hint="Optional. Shown in the activity." error=form.error("detail")>
+            <Field name="detail" label=t!(request_run.detail_label) hint=t!(request_run.detail_hint) error=form.error("detail")>
                 <TextArea rows=2 value=form.value("detail", "") />
             </Field>
             <div class="actions">
-                <Button icon=Glyph::CircleCheck variant=Variant::Primary name="status" value="succeeded">"Succeeded"</Button>
-                <Button icon=Glyph::CircleX variant=Variant::DangerQuiet name="status" value="failed">"Failed"</Button>
+                <Button icon=Glyph::CircleCheck variant=Variant::Primary name="status" value="succeeded">{t!(request_run.report_success)}</Button>
+                <Button icon=Glyph::CircleX variant=Variant::DangerQuiet name="status" value="failed">{t!(request_run.report_failure)}</Button>
             </div>
         </Form>
     }

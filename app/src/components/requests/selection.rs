@@ -2,6 +2,7 @@
 
 use governance::request::TOGETHER_MOST;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Button, Script, Variant};
 
@@ -19,16 +20,16 @@ pub fn Selection(
         <row-selection
             list=list
             most=TOGETHER_MOST.to_string()
-            other-action="Different action"
-            other-payload="Different payload"
+            other-action=t!(inbox.different_action)
+            other-payload=t!(inbox.different_payload)
         >
             <form id=SELECTION method="get" action="/approvals/bulk" class="selection">
                 <p class="sr-only" role="status"></p>
                 <div class="selection-bar">
-                    <p>"Review requests with the same action and payload together."</p>
+                    <p>{t!(inbox.selection_hint)}</p>
                     <button type="button" class="btn btn-ghost" hidden=true></button>
-                    <button type="button" class="btn btn-ghost" hidden=true>"Clear"</button>
-                    <Button variant=Variant::Primary>"Review selected…"</Button>
+                    <button type="button" class="btn btn-ghost" hidden=true>{t!(inbox.clear_selection)}</button>
+                    <Button variant=Variant::Primary>{t!(inbox.review_selected)}</Button>
                 </div>
             </form>
         </row-selection>

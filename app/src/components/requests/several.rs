@@ -1,10 +1,10 @@
 //! Several requests that are decided together.
 
 use governance::Risk;
-use governance::policy::quorum::count_of;
 use governance::request::{Difference, Verdict};
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use super::marks::{RiskBadge, StateBadge, action_glyph};
 use super::row::TargetName;
@@ -72,12 +72,14 @@ pub fn DifferNotice(
                 Difference::Action => format!(": {}", request.action_name),
                 Difference::Payload => String::new(),
             };
-            Some(view! { <li>{format!("#{} has {how}{what}", request.number)}</li> })
+            Some(
+                view! { <li>{t!(decision.differ_item, number = request.number, difference = how, action = what)}</li> },
+            )
         })
         .collect();
     view! {
-        <Notice tone=Tone::Warn title="You can't review these together">
-            <p>{format!("Choose requests with the same action and payload. Compared with #{first}:")}</p>
+        <Notice tone=Tone::Warn title=t!(decision.differ_title)>
+            <p>{t!(decision.differ_text, first)}</p>
             <ul>{lines}</ul>
         </Notice>
     }
@@ -86,16 +88,14 @@ pub fn DifferNotice(
 /// What came of a decision that was just taken, for each of them.
 #[component]
 pub fn ResultsCard(requests: Vec<RequestView>, reviewed: Reviewed, moment: Moment) -> impl IntoView {
-    let did = match reviewed.verdict {
-        Verdict::Approve => "approved",
-        Verdict::Reject => "rejected",
-    };
-    let counted = |count| count_of(count, "request");
     let (done, refused) = (reviewed.recorded.len(), reviewed.refused.len());
-    let (tone, title) = match (done, refused) {
-        (done, 0) => (Tone::Ok, format!("You {did} {}", counted(done))),
-        (0, refused) => (Tone::Danger, format!("No request was {did}: {} refused", counted(refused))),
-        (done, refused) => (Tone::Warn, format!("You {did} {}. {refused} refused", counted(done))),
+    let (tone, title) = match (reviewed.verdict, done, refused) {
+        (Verdict::Approve, _, 0) => (Tone::Ok, t!(decision.all_approved, count = done)),
+        (Verdict::Reject, _, 0) => (Tone::Ok, t!(decision.all_rejected, count = done)),
+        (Verdict::Approve, 0, _) => (Tone::Danger, t!(decision.none_approved, count = refused)),
+        (Verdict::Reject, 0, _) => (Tone::Danger, t!(decision.none_rejected, count = refused)),
+        (Verdict::Approve, ..) => (Tone::Warn, t!(decision.some_approved, count = done, refused)),
+        (Verdict::Reject, ..) => (Tone::Warn, t!(decision.some_rejected, count = done, refused)),
     };
     let items = requests.into_iter().filter_map(|request| {
         let mark = if reviewed.recorded.contains(&request.id) {
@@ -103,7 +103,7 @@ pub fn ResultsCard(requests: Vec<RequestView>, reviewed: Reviewed, moment: Momen
         } else {
             let says = reviewed.refused.iter().find(|(id, _)| *id == request.id)?.1.clone();
             view! {
-                <Badge plain=true tone=Tone::Danger icon=Glyph::CircleX>"Refused"</Badge>
+                <Badge plain=true tone=Tone::Danger icon=Glyph::CircleX>{t!(decision.refused)}</Badge>
                 <span>{says}</span>
                 <StateBadge state=request.state plain=true />
             }
@@ -114,6 +114,6 @@ pub fn ResultsCard(requests: Vec<RequestView>, reviewed: Reviewed, moment: Momen
     let items: Vec<_> = items.collect();
     view! {
         <Notice tone live=true title />
-        <Card flush=true title="Results"><ul class="rows">{items}</ul></Card>
+        <Card flush=true title=t!(decision.results_title)><ul class="rows">{items}</ul></Card>
     }
 }

@@ -2,6 +2,7 @@
 
 use governance::Timestamp;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Glyph, Notice, Tone};
 use crate::moment::Moment;
@@ -14,9 +15,8 @@ pub fn SilentPipeline(
     moment: Moment,
 ) -> impl IntoView {
     view! {
-        <Notice tone=Tone::Neutral icon=Glyph::Hourglass title="Has the pipeline stopped?">
-            "The API token that opened this request was last used " {moment.distance(since)}
-            ". Check that something still waits for the approval."
+        <Notice tone=Tone::Neutral icon=Glyph::Hourglass title=t!(request.silent_title)>
+            {rich!(request.silent_text, when = moment.distance(since))}
         </Notice>
     }
 }

@@ -2,6 +2,7 @@
 
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use super::can_ask;
 use super::dialogs::CANCEL;
@@ -22,10 +23,11 @@ pub fn StaleCard(
 ) -> impl IntoView {
     let nudge = request.nudge.clone().filter(|_| request.stale)?;
     let last = nudge.last.map(|last| {
-        view! { <p class="text-sm text-muted">"Last nudged " {moment.distance(last)} "."</p> }
+        view! { <p class="text-sm text-muted">{rich!(request.last_nudged, when = moment.distance(last))}</p> }
     });
     let act = if nudge.can {
-        let says = nudge.whom.map_or_else(|| "Nudge".to_owned(), |whom| format!("Nudge {whom}"));
+        let says =
+            nudge.whom.map_or_else(|| t!(request.nudge).to_owned(), |whom| t!(request.nudge_people, people = whom));
         view! {
             <Form action={form::action::<NudgeRequest>()} bare=true>
                 <input type="hidden" name="request" value=request.id.to_string() />
@@ -38,18 +40,18 @@ pub fn StaleCard(
     };
     let again = (may_open && can_ask(request.action)).then(|| {
         let form = format!("/requests/new?from={}", request.id);
-        view! { <LinkButton href=form size=Size::Small>"Resubmit"</LinkButton> }
+        view! { <LinkButton href=form size=Size::Small>{t!(request.resubmit)}</LinkButton> }
     });
     let cancel = request.can_cancel.then(|| {
-        view! { <Button opens=CANCEL size=Size::Small variant=Variant::DangerQuiet>"Cancel it…"</Button> }
+        view! { <Button opens=CANCEL size=Size::Small variant=Variant::DangerQuiet>{t!(request.stale_cancel)}</Button> }
     });
     Some(view! {
-        <Card title="Pending for more than a day">
+        <Card title=t!(request.stale_title)>
             <div class="stack">
                 {act}
                 {last}
                 <p class="text-sm text-muted">
-                    "Has something changed? Cancel this request, then resubmit it with your changes."
+                    {t!(request.stale_hint)}
                 </p>
                 <div class="actions">{cancel} {again}</div>
             </div>

@@ -2,12 +2,12 @@
 
 use governance::evaluation::Need;
 use governance::policy::approvals::NeededApprovals;
-use governance::policy::quorum::count_of;
 use governance::request::Verdict;
 use governance::wire::requests::{PolicyProgress, RequestView};
 use leptos::prelude::*;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use words::view;
 
 use super::visible::visible;
 use crate::kit::{Glyph, Icon, Progress, VisuallyHidden};
@@ -37,7 +37,7 @@ impl Standing {
         let open = request.policies.iter().filter(|policy| !policy.satisfied).map(|policy| &policy.needed);
         let brief = match needs.as_str() {
             "" => String::new(),
-            _ => format!("needs {}", NeededApprovals::in_brief(open, (total - done) as usize)),
+            _ => t!(request.needs, what = NeededApprovals::in_brief(open, (total - done) as usize)),
         };
         Some(Self { done, total, needs, brief })
     }
@@ -71,9 +71,9 @@ fn needs(policies: &[PolicyProgress]) -> String {
     let all = Need::all(policies.iter().map(|policy| (policy.name.as_str(), policy.missing.first().cloned())));
     match Need::in_words(&all).as_slice() {
         [] => String::new(),
-        [one] => format!("needs {one}"),
-        [one, two] => format!("needs {one} and {two}"),
-        [one, two, more @ ..] => format!("needs {one}, {two} and {} more", more.len()),
+        [one] => t!(request.needs, what = one),
+        [one, two] => t!(request.needs_two, first = one, second = two),
+        [one, two, more @ ..] => t!(request.needs_more, first = one, second = two, count = more.len()),
     }
 }
 
@@ -93,8 +93,8 @@ pub fn StandingLine(standing: Standing) -> impl IntoView {
     let Standing { done, total, brief, .. } = standing;
     view! {
         <span class="row-progress">
-            <Progress done total label=format!("{done} of {}", count_of(total as usize, "approval")) />
-            <span aria-hidden="true">{format!("{done} of {total}")}</span>
+            <Progress done total label=t!(request.approvals_progress, done, count = total) />
+            <span aria-hidden="true">{t!(request.progress, done, total)}</span>
         </span>
         {(!brief.is_empty()).then(|| view! { <span class="needs">{brief}</span> })}
     }
@@ -107,11 +107,11 @@ pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
     let approved: Vec<_> = approved
         .map(|review| {
             let name = visible(&review.who()).0;
-            view! { <span class="approved-by"><bdi>{name}</bdi> <Icon glyph=Glyph::Check /><VisuallyHidden>"approved"</VisuallyHidden></span> }
+            view! { <span class="approved-by"><bdi>{name}</bdi> <Icon glyph=Glyph::Check /><VisuallyHidden>{t!(request.approved_label)}</VisuallyHidden></span> }
         })
         .collect();
     Standing::of(&request).map(|Standing { done, total, brief, .. }| {
-        let says = format!("{done} of {}", count_of(total as usize, "approval"));
+        let says = t!(request.approvals_progress, done, count = total);
         view! {
             <p class="approvals">
                 <Progress done total label=says.clone() />

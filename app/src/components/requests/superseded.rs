@@ -2,6 +2,7 @@
 
 use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Badge, Checkbox, Glyph, Notice, Tone};
 
@@ -12,7 +13,7 @@ pub fn SupersededBadge(
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
-    view! { <Badge tone=Tone::Warn icon=Glyph::Layers large>"Superseded"</Badge> }
+    view! { <Badge tone=Tone::Warn icon=Glyph::Layers large>{t!(request.superseded)}</Badge> }
 }
 
 /// What stands in a form that approves an older request: the newer one, and the word that the older is meant all
@@ -29,7 +30,7 @@ pub fn SupersededChoice(
         view! {
             <Notice tone=Tone::Warn icon=Glyph::Layers>
                 {replaced_by(&newer)}
-                <Checkbox name="supersededBy" value label=format!("Approve older request #{number} anyway") />
+                <Checkbox name="supersededBy" value label=t!(decision.approve_older, number) />
             </Notice>
         }
     })
@@ -46,5 +47,5 @@ pub fn SupersededNotice(
 
 fn replaced_by(newer: &RequestRef) -> impl IntoView + use<> {
     let href = format!("/approvals/{}", newer.id);
-    view! { <p>"Replaced by " <a class="link" href=href>{format!("request #{}", newer.number)}</a> "."</p> }
+    view! { <p>{rich!(request.replaced_by, link = <a class="link" href=href>{t!(request.replaced_by_link, number = newer.number)}</a>)}</p> }
 }

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use service::page::Seek;
 use service::requests::{self, Line};
 use service::{Caller, Error, System};
+use words::view;
 
 use super::filters::{View, Wanted};
 use crate::Refused;
@@ -69,7 +70,7 @@ impl Beside {
         Some(
             view! {
                 <current-line>
-                    <nav class="beside" aria-label="Requests">
+                    <nav class="beside" aria-label=t!(inbox.beside_label)>
                         <a class="beside-title" href=whole><Icon glyph=Glyph::ChevronLeft /> {list.view.title()}</a>
                         <div id=LIVE data-live-list=""><ul class="rows">{rows}</ul></div>
                         {others}

@@ -6,6 +6,7 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::requests;
+use words::view;
 
 use crate::components::payload::{PayloadCard, Reading, Shown, Turn, View};
 use crate::components::requests::reject::is_rejecting;
@@ -60,10 +61,10 @@ pub fn BulkPage() -> impl IntoView {
         },
         |seen| {
             view! {
-                <Title text="Review together · Approvals" />
+                <Title text=t!(decision.together_tab_title) />
                 <div class="page page-narrow">
                     <div class="request request-several">
-                        <PageHeader title="Review together" breadcrumb=vec![Crumb::new("Approvals", "/approvals")] />
+                        <PageHeader title=t!(decision.together_title) breadcrumb=vec![Crumb::new(t!(inbox.title), "/approvals")] />
                         {show(seen)}
                     </div>
                 </div>
@@ -92,12 +93,12 @@ fn show(seen: Seen) -> AnyView {
     let Seen { chosen, payload, reviewed, step_up, moment } = seen;
     let requests = match chosen {
         Chosen::TooMany => {
-            let text = format!("You can review up to {TOGETHER_MOST} requests together.");
-            return back("Too many requests", text);
+            let text = t!(decision.too_many_text, most = TOGETHER_MOST);
+            return back(t!(decision.too_many_title), text);
         }
         Chosen::These(none) if none.is_empty() => {
-            let text = "Select requests with the same action and payload in the list of approvals.";
-            return back("No requests selected", text.to_owned());
+            let text = t!(decision.none_selected_text);
+            return back(t!(decision.none_selected_title), text.to_owned());
         }
         Chosen::These(requests) => requests,
     };
@@ -107,8 +108,8 @@ fn show(seen: Seen) -> AnyView {
         let all: Vec<_> = all.collect();
         return view! {
             <DifferNotice requests differ />
-            <Card flush=true title="Selected requests"><ul class="rows">{all}</ul></Card>
-            <div><LinkButton href="/approvals">"Back to approvals"</LinkButton></div>
+            <Card flush=true title=t!(decision.selected_title)><ul class="rows">{all}</ul></Card>
+            <div><LinkButton href="/approvals">{t!(decision.back_to_approvals)}</LinkButton></div>
         }
         .into_any();
     }
@@ -128,14 +129,14 @@ fn show(seen: Seen) -> AnyView {
     view! {
         {reviewed.map(|reviewed| view! { <ResultsCard requests reviewed moment /> })}
         {unsaid.map(|unsaid| view! {
-            <Card title="Your comment" description="Requests that refused your review don't have it.">
+            <Card title=t!(decision.unsent_comment_title) description=t!(decision.unsent_comment_text)>
                 <p class="quote" dir="auto">{visible(&unsaid).0}</p>
             </Card>
         })}
         {(!open.is_empty()).then(|| to_review(open, moment))}
         {(!after && !closed.is_empty()).then(|| others(closed, moment))}
         {change}
-        {after.then(|| view! { <div><LinkButton href="/approvals">"Back to approvals"</LinkButton></div> })}
+        {after.then(|| view! { <div><LinkButton href="/approvals">{t!(decision.back_to_approvals)}</LinkButton></div> })}
         {(!ids.is_empty()).then(|| decision(ids, said.unwrap_or_default(), form, step_up))}
     }
     .into_any()
@@ -146,7 +147,7 @@ fn decision(ids: Vec<RequestId>, said: String, form: Filled, step_up: Option<Way
     let class = if is_rejecting(&form) { "decision decision-asked" } else { "decision" };
     view! {
         <section class=class id="review">
-            <h2 class="sr-only">"Your review"</h2>
+            <h2 class="sr-only">{t!(decision.title)}</h2>
             <ReviewManyForm requests=ids said form step_up />
         </section>
     }
@@ -155,13 +156,10 @@ fn decision(ids: Vec<RequestId>, said: String, form: Filled, step_up: Option<Way
 
 /// The requests that the reader can decide about.
 fn to_review(open: Vec<RequestView>, moment: Moment) -> AnyView {
-    let title = match open.len() {
-        1 => "Review 1 request".to_owned(),
-        many => format!("Review {many} requests"),
-    };
+    let title = t!(decision.review_requests, count = open.len());
     let items = open.into_iter().map(|request| {
         let mark = request.superseded_by.as_ref().map(|newer| {
-            let why = format!("#{} is newer. To approve this one, open it.", newer.number);
+            let why = t!(decision.newer_exists, number = newer.number);
             view! { <SupersededBadge /> <span>{why}</span> }.into_any()
         });
         view! { <RequestItem request moment mark /> }
@@ -175,14 +173,14 @@ fn others(closed: Vec<RequestView>, moment: Moment) -> AnyView {
     let items = closed.into_iter().map(|request| {
         let why = request.can_approve.reason.clone().unwrap_or_default();
         let mark = view! {
-            <Badge plain=true icon=Glyph::Lock>"Left out"</Badge>
+            <Badge plain=true icon=Glyph::Lock>{t!(decision.left_out)}</Badge>
             <span>{why}</span>
         };
         view! { <RequestItem request moment mark=Some(mark.into_any()) /> }
     });
     let items: Vec<_> = items.collect();
     view! {
-        <Card flush=true title="Left out" description="You can't approve or reject these.">
+        <Card flush=true title=t!(decision.left_out) description=t!(decision.left_out_text)>
             <ul class="rows">{items}</ul>
         </Card>
     }
@@ -193,7 +191,7 @@ fn others(closed: Vec<RequestView>, moment: Moment) -> AnyView {
 fn back(title: &'static str, text: String) -> AnyView {
     view! {
         <EmptyState icon=Glyph::CheckCheck title text>
-            <LinkButton href="/approvals">"Go to approvals"</LinkButton>
+            <LinkButton href="/approvals">{t!(decision.go_to_approvals)}</LinkButton>
         </EmptyState>
     }
     .into_any()

@@ -2,12 +2,12 @@
 
 use governance::event::EventKind;
 use governance::ids::{MemberId, RequestId};
-use governance::policy::quorum::count_of;
 use governance::{Action, Permission, Risk, StateName};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::notifications;
 use service::requests::{self, Detail};
+use words::view;
 
 use super::beside::Beside;
 use crate::components::break_glass::{BypassBadge, BypassNotice, RequestedSession};
@@ -126,10 +126,10 @@ fn show(data: RequestPageData) -> impl IntoView {
     };
     let cancel = request
         .can_cancel
-        .then(|| view! { <Button opens=CANCEL variant=Variant::DangerQuiet>"Cancel request…"</Button> });
+        .then(|| view! { <Button opens=CANCEL variant=Variant::DangerQuiet>{t!(request.cancel_button)}</Button> });
     let simulator = format!("/simulator?request={}", request.id);
     let simulate = may_open.then(|| {
-        view! { <div class="actions"><LinkButton href=simulator icon=Glyph::Play size=Size::Small>"Simulate"</LinkButton></div> }
+        view! { <div class="actions"><LinkButton href=simulator icon=Glyph::Play size=Size::Small>{t!(request.simulate)}</LinkButton></div> }
     });
     let by = |kind: EventKind| timeline.iter().rev().find(|event| event.kind == Some(kind));
     let token = by(EventKind::RequestOpened).and_then(|event| event.token.clone());
@@ -137,8 +137,8 @@ fn show(data: RequestPageData) -> impl IntoView {
     let given_up = executor::given_up(&timeline);
     let download = format!("/approvals/{}/payload", request.id);
     let removed = request.payload.removed.map(|removed| {
-        let months = count_of(usize::try_from(removed.after_months).unwrap_or_default(), "month");
-        format!("Removed on {} after {months}. The digest stays.", moment.local(removed.at).format("%-d %B %Y"))
+        let day = moment.local(removed.at).format("%-d %B %Y").to_string();
+        t!(request.payload_removed, day, count = removed.after_months)
     });
     let removed = removed.unwrap_or_default();
     let card = view! { <PayloadCard shown=payload digest=request.payload.digest download removed /> };
@@ -183,7 +183,7 @@ fn show(data: RequestPageData) -> impl IntoView {
     ];
     let reason = request.reason.clone();
     let why = if reason.is_empty() {
-        view! { <p class="text-muted">"No reason given."</p> }.into_any()
+        view! { <p class="text-muted">{t!(request.no_reason)}</p> }.into_any()
     } else {
         view! { <div class="quote request-why"><PlainText text=reason /></div> }.into_any()
     };
@@ -201,7 +201,7 @@ fn show(data: RequestPageData) -> impl IntoView {
             {pane}
             <div class="request">
                 <div id="request-head" class="request-head" data-live="">
-                    <PageHeader title breadcrumb=vec![Crumb::new("Approvals", back)] badges=badges.into_any() actions=cancel.into_any() />
+                    <PageHeader title breadcrumb=vec![Crumb::new(t!(inbox.title), back)] badges=badges.into_any() actions=cancel.into_any() />
                     <Byline request=request.clone() token resubmissions moment />
                 </div>
                 {refusals.into_iter().filter_map(refusal).collect_view()}
@@ -214,7 +214,7 @@ fn show(data: RequestPageData) -> impl IntoView {
                 <ChangesCard changes />
                 <RequestedSession request=request.clone() payload=asked />
                 {if request.action == Action::BreakGlassInitiate {
-                    view! { <Disclosure summary="Show payload">{card}</Disclosure> }.into_any()
+                    view! { <Disclosure summary=t!(request.show_payload)>{card}</Disclosure> }.into_any()
                 } else {
                     card.into_any()
                 }}
@@ -234,20 +234,20 @@ fn show(data: RequestPageData) -> impl IntoView {
                             finish=request.finish.clone()
                         />
                     </div>
-                    <Fold title="Activity" open=timeline_open more=Some(view! { <span id="happened" data-live=""><Count value=happened /></span> }.into_any())>
+                    <Fold title=t!(request.activity_title) open=timeline_open more=Some(view! { <span id="happened" data-live=""><Count value=happened /></span> }.into_any())>
                         <div id="timeline" data-live=""><Timeline>
                             {timeline.into_iter().map(|event| view! { <EventItem event moment /> }).collect_view()}
                             {waits.map(|standing| view! {
                                 <TimelineItem icon=Glyph::Clock tone=Tone::Accent
                                     sentence=view! {
-                                        <span class="text-muted">{format!("Waiting: {}", standing.needs)}</span>
+                                        <span class="text-muted">{t!(request.waiting, needs = standing.needs)}</span>
                                         {upcoming.map(|upcoming| view! { <UpcomingLine upcoming moment /> })}
                                     }.into_any() />
                             })}
                         </Timeline></div>
                         <CommentForm request=commented form=comment unsaid />
                     </Fold>
-                    <Fold title="Details">
+                    <Fold title=t!(request.details_title)>
                         <div id="details" data-live=""><RequestFacts request=detailed given_up moment /></div>
                         {simulate}
                     </Fold>

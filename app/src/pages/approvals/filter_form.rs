@@ -10,6 +10,7 @@ use governance::wire::Ref;
 use governance::wire::directory::{MemberView, ProjectView};
 use leptos::prelude::*;
 use service::requests::Order;
+use words::view;
 
 use super::filters::{Wanted, field};
 use crate::components::requests::marks::state_mark;
@@ -45,10 +46,11 @@ impl Choices {
         let environments: BTreeMap<String, String> =
             environments.map(|one| (names::key(&one.name), one.name.to_lowercase())).collect();
         let member = |member: MemberView| {
-            let left = if member.active { "" } else { " (deactivated)" };
-            Choice::new(member.id.to_string(), format!("{}{left}", visible(&member.name).0))
+            let name = visible(&member.name).0;
+            let label = if member.active { name } else { t!(inbox.deactivated_member, name) };
+            Choice::new(member.id.to_string(), label)
         };
-        let me = Choice::new("me", "Me");
+        let me = Choice::new("me", t!(inbox.me));
         let kinds = ActionType::ALL.map(|kind| Choice::new(kind.word(), capital(kind.word()))).to_vec();
         let projects = self.projects.into_iter().map(|project| plain(project.slug)).collect();
         let clusters = self.clusters.into_iter().map(plain).collect();
@@ -56,18 +58,23 @@ impl Choices {
         let members = [me].into_iter().chain(self.members.into_iter().map(member)).chain(accounts).collect();
         let states: Vec<Choice> = wanted.view.states().into_iter().map(state).collect();
         let fields = [
-            (field::KIND, "Type", "Any type", kinds),
-            (field::PROJECT, "Project", "Any project", projects),
-            (field::ENVIRONMENT, "Environment", "Any environment", environments.into_values().map(plain).collect()),
-            (field::CLUSTER, "Cluster", "Any cluster", clusters),
-            (field::POLICY, "Policy", "Any policy", self.policies),
+            (field::KIND, t!(inbox.type_label), t!(inbox.any_type), kinds),
+            (field::PROJECT, t!(inbox.project_label), t!(inbox.any_project), projects),
+            (
+                field::ENVIRONMENT,
+                t!(inbox.environment_label),
+                t!(inbox.any_environment),
+                environments.into_values().map(plain).collect(),
+            ),
+            (field::CLUSTER, t!(inbox.cluster_label), t!(inbox.any_cluster), clusters),
+            (field::POLICY, t!(inbox.policy_label), t!(inbox.any_policy), self.policies),
             (
                 field::REQUESTER,
-                "Requester",
-                "Any requester",
+                t!(inbox.requester_label),
+                t!(inbox.any_requester),
                 if wanted.view.of_anybody() { members } else { Vec::new() },
             ),
-            (field::STATUS, "Status", "Any status", states),
+            (field::STATUS, t!(inbox.status_label), t!(inbox.any_status), states),
         ];
         let field = |(name, label, blank, mut choices): (_, _, _, Vec<Choice>)| {
             let given = wanted.value(name);
@@ -87,9 +94,9 @@ fn state(state: StateName) -> Choice {
 /// The words of an order, and of the ways to the start and further into a list that has it.
 pub fn order_words(order: Order) -> (&'static str, &'static str, &'static str) {
     match order {
-        Order::Newest => ("Newest first", "Newest", "Older"),
-        Order::Oldest => ("Oldest first", "Oldest", "Newer"),
-        Order::Risk => ("Highest risk first", "Highest risk", "Lower risk"),
+        Order::Newest => (t!(inbox.newest_first), t!(inbox.page_newest), t!(inbox.page_older)),
+        Order::Oldest => (t!(inbox.oldest_first), t!(inbox.page_oldest), t!(inbox.page_newer)),
+        Order::Risk => (t!(inbox.highest_risk_first), t!(inbox.page_highest_risk), t!(inbox.page_lower_risk)),
     }
 }
 
@@ -105,19 +112,19 @@ pub fn filter_form(wanted: &Wanted, choices: Choices) -> (AnyView, Vec<ActiveFil
     let stale = wanted
         .view
         .may_be_stale()
-        .then(|| view! { <Checkbox name=field::STALE label="Stale only" checked=wanted.stale /> });
+        .then(|| view! { <Checkbox name=field::STALE label=t!(inbox.stale_only) checked=wanted.stale /> });
     // An address doesn't name the usual order.
     let usual = order_words(Order::default()).0;
     let orders = Order::ALL.into_iter().filter(|order| *order != Order::default());
     let orders = orders.map(|order| Choice::new(order.word(), order_words(order).0)).collect();
     let form = view! {
-        <form method="get" class="filters inbox-filters" role="search" aria-label="Filter requests" autocomplete="off">
+        <form method="get" class="filters inbox-filters" role="search" aria-label=t!(inbox.filters_label) autocomplete="off">
             {wanted.view.key().map(|key| view! { <input type="hidden" name="view" value=key /> })}
-            <SearchInput label="Search requests" value=wanted.value(field::TEXT) />
+            <SearchInput label=t!(inbox.search_label) value=wanted.value(field::TEXT) />
             <label class="filters-named inbox-order">
-                "Order " <Select name="order" blank=usual choices=orders selected=wanted.order.word() />
+                {rich!(inbox.order, select = <Select name="order" blank=usual choices=orders selected=wanted.order.word() />)}
             </label>
-            <Button icon=Glyph::Funnel class="filters-send">"Filter"</Button>
+            <Button icon=Glyph::Funnel class="filters-send">{t!(inbox.filter_button)}</Button>
             <FilterFold active>
                 {selects}
                 {stale}
@@ -132,8 +139,8 @@ fn active(wanted: &Wanted, fields: &[Field]) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, &str)| {
         let field = fields.iter().find(|field| field.name == name);
         let label = match (name, field) {
-            (field::STALE, _) => "Stale only".to_owned(),
-            (field::TEXT, _) => format!("Search: {}", visible(value).0),
+            (field::STALE, _) => t!(inbox.stale_only).to_owned(),
+            (field::TEXT, _) => t!(inbox.active_search, text = visible(value).0),
             (_, Some(field)) => format!("{}: {}", field.label, label_of(&field.choices, value)),
             (name, None) => format!("{name}: {value}"),
         };

@@ -47,11 +47,11 @@ impl View {
     /// What it is called.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Waiting => "Needs you",
-            Self::Others => "Others can approve",
-            Self::Pending => "All pending",
-            Self::Mine => "My requests",
-            Self::Decided => "Decided",
+            Self::Waiting => t!(inbox.tab_waiting),
+            Self::Others => t!(inbox.tab_others),
+            Self::Pending => t!(inbox.tab_pending),
+            Self::Mine => t!(inbox.tab_mine),
+            Self::Decided => t!(inbox.tab_decided),
         }
     }
 

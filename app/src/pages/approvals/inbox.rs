@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::Seek;
 use service::{directory, policies, requests, service_accounts};
+use words::view;
 
 use super::filter_form::{Choices, filter_form, order_words};
 use super::filters::{View, Wanted};
@@ -86,12 +87,12 @@ fn inbox(data: Inbox) -> impl IntoView {
     let actions = view! {
         {keys.then(|| view! { <Keys list=LIST /> })}
         {reader.may_open.then(|| view! {
-            <LinkButton href="/requests/new" variant=Variant::Primary icon=Glyph::Plus>"New request"</LinkButton>
+            <LinkButton href="/requests/new" variant=Variant::Primary icon=Glyph::Plus>{t!(inbox.new_request)}</LinkButton>
         })}
     };
     let count = found.items.len();
     let paged = wanted.after.is_some() || found.next.is_some();
-    let summary = format!("{count} {}", if count == 1 { "request" } else { "requests" });
+    let summary = t!(inbox.requests, count);
     let fresh = wanted.at(wanted.after.as_deref());
     let start = wanted.after.as_ref().map(|_| wanted.at(None));
     let further = found.next.as_deref().map(|next| wanted.at(Some(next)));
@@ -109,14 +110,14 @@ fn inbox(data: Inbox) -> impl IntoView {
         let class = if choose { "rows rows-choose" } else { "rows" };
         view! { <ul class=class id=LIST>{rows.collect_view()}</ul> }.into_any()
     };
-    let title = format!("{} · Approvals", wanted.view.title());
+    let title = t!(inbox.tab_title, tab = wanted.view.title());
     let (says, whole) = (summary.clone(), wanted.whole());
     let (form, filters) = filter_form(&wanted, choices);
     view! {
         <Title text=title />
         <div class="page">
-            <PageHeader title="Approvals" actions=actions.into_any() />
-            <div id="inbox-tabs" data-live=""><Tabs label="Approvals" tabs=tabs.collect() /></div>
+            <PageHeader title=t!(inbox.title) actions=actions.into_any() />
+            <div id="inbox-tabs" data-live=""><Tabs label=t!(inbox.title) tabs=tabs.collect() /></div>
             <FilterForm parts="inbox-tabs inbox-found">{form}</FilterForm>
             <div id="inbox-found" class="stack" data-found=says>
                 <FilterChips filters clear=whole />

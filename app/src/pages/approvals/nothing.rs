@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use service::requests::Counts;
+use words::view;
 
 use super::filters::{View, Wanted};
 use crate::kit::{EmptyState, Glyph, LinkButton};
@@ -19,8 +20,8 @@ pub fn nothing(wanted: &Wanted, reader: &Reader) -> AnyView {
     if wanted.after.is_some() {
         let start = wanted.at(None);
         return view! {
-            <EmptyState icon=Glyph::History title="Nothing more" text="You've reached the end of the list.">
-                <LinkButton href=start>"Back to the start"</LinkButton>
+            <EmptyState icon=Glyph::History title=t!(inbox.end_title) text=t!(inbox.end_text)>
+                <LinkButton href=start>{t!(inbox.back_to_start)}</LinkButton>
             </EmptyState>
         }
         .into_any();
@@ -28,11 +29,11 @@ pub fn nothing(wanted: &Wanted, reader: &Reader) -> AnyView {
     if wanted.narrowed() {
         let whole = wanted.whole();
         let elsewhere = (wanted.view == View::Waiting).then(|| wanted.tab(View::Pending));
-        let elsewhere = elsewhere.map(|href| view! { <LinkButton href>"Search all pending"</LinkButton> });
+        let elsewhere = elsewhere.map(|href| view! { <LinkButton href>{t!(inbox.search_all_pending)}</LinkButton> });
         return view! {
-            <EmptyState icon=Glyph::Search title="No requests match these filters" text="Remove a filter, or view all requests.">
+            <EmptyState icon=Glyph::Search title=t!(inbox.no_matches_title) text=t!(inbox.no_matches_text)>
                 {elsewhere}
-                <LinkButton href=whole>"Clear filters"</LinkButton>
+                <LinkButton href=whole>{t!(inbox.clear_filters)}</LinkButton>
             </EmptyState>
         }
         .into_any();
@@ -47,43 +48,34 @@ type Said = (Glyph, &'static str, String, Vec<(String, &'static str)>);
 
 fn said(wanted: &Wanted, reader: &Reader) -> Said {
     let Reader { counts, may_open, beginning } = reader;
-    let policies = ("/approval-policies".to_owned(), "Policies");
-    let ask = may_open.then(|| ("/requests/new".to_owned(), "New request"));
+    let policies = ("/approval-policies".to_owned(), t!(inbox.policies));
+    let ask = may_open.then(|| ("/requests/new".to_owned(), t!(inbox.new_request)));
     match wanted.view {
         View::Waiting if *beginning => (
             Glyph::ShieldCheck,
-            "Set up your first approval policy",
-            "Add a project with its environments, create a policy, invite approvers, and create an API token for your \
-             pipeline."
-                .to_owned(),
-            vec![("/settings/projects/new".to_owned(), "Add a project")],
+            t!(inbox.first_policy_title),
+            t!(inbox.first_policy_text).to_owned(),
+            vec![("/settings/projects/new".to_owned(), t!(inbox.add_project))],
         ),
         View::Waiting => {
             let text = match counts.pending {
-                0 => "No pending requests.".to_owned(),
-                1 => "Nothing needs your approval. 1 request is waiting for other people.".to_owned(),
-                many => format!("Nothing needs your approval. {many} requests are waiting for other people."),
+                0 => t!(inbox.nothing_pending).to_owned(),
+                count => t!(inbox.waiting_for_others, count),
             };
-            let steps = (counts.pending > 0).then(|| (wanted.tab(View::Others), "View what others can approve"));
-            (Glyph::CheckCheck, "You're up to date", text, steps.into_iter().collect())
+            let steps = (counts.pending > 0).then(|| (wanted.tab(View::Others), t!(inbox.view_others)));
+            (Glyph::CheckCheck, t!(inbox.up_to_date_title), text, steps.into_iter().collect())
         }
         View::Others | View::Pending => (
             Glyph::Inbox,
-            if wanted.view == View::Others { "No other pending requests" } else { "No pending requests" },
-            "Requests that need approval wait here. All others are approved at once.".to_owned(),
+            if wanted.view == View::Others { t!(inbox.no_others_title) } else { t!(inbox.no_pending_title) },
+            t!(inbox.no_pending_text).to_owned(),
             vec![policies],
         ),
-        View::Mine => (
-            Glyph::User,
-            "You haven't requested anything yet",
-            "Request an action here, or from your pipeline with a service account.".to_owned(),
-            ask.into_iter().collect(),
-        ),
-        View::Decided => (
-            Glyph::History,
-            "No decided requests yet",
-            "Find out here who approved or rejected a request, and why.".to_owned(),
-            Vec::new(),
-        ),
+        View::Mine => {
+            (Glyph::User, t!(inbox.none_mine_title), t!(inbox.none_mine_text).to_owned(), ask.into_iter().collect())
+        }
+        View::Decided => {
+            (Glyph::History, t!(inbox.none_decided_title), t!(inbox.none_decided_text).to_owned(), Vec::new())
+        }
     }
 }

@@ -3,6 +3,7 @@
 use governance::event::EventKind;
 use governance::wire::events::{EventView, SessionRef};
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::break_glass::HazardBand;
 use crate::components::events::EventItem;
@@ -61,7 +62,7 @@ fn show(events: &[EventView], part: &[usize], moment: Moment) -> AnyView {
     let timeline = view! { <Timeline>{items}</Timeline> };
     let (Some(session), Some(newest)) = (session, shown.first()) else { return timeline.into_any() };
     let says = view! {
-        <a href=format!("/break-glass/{}", session.id)>{format!("Session of {}", visible(&session.holder.name).0)}</a>
+        <a href=format!("/break-glass/{}", session.id)>{t!(audit.session_title, name = visible(&session.holder.name).0)}</a>
         " "
         <span class="hazard-story">{story(&shown, moment)}</span>
     };
@@ -74,10 +75,7 @@ fn show(events: &[EventView], part: &[usize], moment: Moment) -> AnyView {
 /// That others happened between two events of a session, and the way to the newest of them.
 fn between(others: &[EventView]) -> Option<AnyView> {
     let first = others.first()?;
-    let says = match others.len() {
-        1 => "1 other event in between".to_owned(),
-        count => format!("{count} other events in between"),
-    };
+    let says = t!(audit.events_between, count = others.len());
     let href = format!("#event-{}", first.sequence);
     Some(view! { <li class="event-between"><a href=href>{says}</a></li> }.into_any())
 }
@@ -98,27 +96,26 @@ fn story(events: &[&EventView], moment: Moment) -> String {
     use EventKind as K;
     let mut told: Vec<String> = Vec::new();
     let count = |kind| events.iter().filter(|event| event.kind == Some(kind)).count();
-    let mut tell = |kind, one: &str, many: &str| match count(kind) {
+    let mut tell = |kind, says: fn(usize) -> String| match count(kind) {
         0 => {}
-        1 => told.push(one.to_owned()),
-        count => told.push(format!("{count} {many}")),
+        count => told.push(says(count)),
     };
-    tell(K::BreakGlassStarted, "started", "starts");
-    tell(K::BreakGlassBypassed, "1 skipped approval", "skipped approvals");
-    tell(K::BreakGlassRevoked, "ended early", "ended early");
-    tell(K::BreakGlassExpired, "ended", "ended");
-    tell(K::BreakGlassReviewDue, "review due", "reminders of its review");
-    tell(K::BreakGlassReviewOverdue, "review overdue", "times overdue");
-    tell(K::BreakGlassReviewed, "reviewed", "reviewed");
-    tell(K::FollowUpAsked, "1 follow-up", "follow-ups");
-    tell(K::FollowUpOverdue, "1 follow-up overdue", "follow-ups overdue");
-    tell(K::FollowUpDone, "1 follow-up done", "follow-ups done");
+    tell(K::BreakGlassStarted, |count| t!(audit.session_started, count));
+    tell(K::BreakGlassBypassed, |count| t!(audit.session_skipped, count));
+    tell(K::BreakGlassRevoked, |count| t!(audit.session_ended_early, count));
+    tell(K::BreakGlassExpired, |count| t!(audit.session_ended, count));
+    tell(K::BreakGlassReviewDue, |count| t!(audit.session_review_due, count));
+    tell(K::BreakGlassReviewOverdue, |count| t!(audit.session_review_overdue, count));
+    tell(K::BreakGlassReviewed, |count| t!(audit.session_reviewed, count));
+    tell(K::FollowUpAsked, |count| t!(audit.session_follow_ups, count));
+    tell(K::FollowUpOverdue, |count| t!(audit.session_follow_ups_overdue, count));
+    tell(K::FollowUpDone, |count| t!(audit.session_follow_ups_done, count));
     if told.is_empty() {
-        told.push(format!("{} {}", events.len(), if events.len() == 1 { "event" } else { "events" }));
+        told.push(t!(audit.events, count = events.len()));
     }
     let clock = |event: Option<&&EventView>| event.map(|event| moment.local(event.at).format("%H:%M").to_string());
     let span = match (clock(events.last()), clock(events.first())) {
-        (Some(from), Some(until)) if from != until => format!("{from} to {until}"),
+        (Some(from), Some(until)) if from != until => t!(audit.session_times, from, until),
         (from, _) => from.unwrap_or_default(),
     };
     format!("{}, {span}", told.join(", "))

@@ -4,6 +4,7 @@ use governance::event::EventKind;
 use governance::wire::audit::VerificationView;
 use leptos::prelude::*;
 use service::audit::export::Format;
+use words::view;
 
 use super::filters::{Wanted, field};
 use super::kinds::{Area, KindPicker};
@@ -26,13 +27,13 @@ pub fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
     let (days, prominent) = (wanted.days, wanted.prominent);
     let (members, resources) = (choices.actors(&actor), choices.resources(&resource));
     view! {
-        <Filters label="Filter events" search="Request, policy or reason" searched=text active>
+        <Filters label=t!(audit.filters_label) search=t!(audit.search_placeholder) searched=text active>
             {kept}
             <KindPicker name=field::KIND chosen=kinds />
-            <Select name=field::ACTOR label="Actor" blank="Anyone" choices=members selected=actor />
-            <Select name=field::RESOURCE label="Resource" blank="Anywhere" choices=resources selected=resource />
+            <Select name=field::ACTOR label=t!(audit.actor_label) blank=t!(audit.anyone) choices=members selected=actor />
+            <Select name=field::RESOURCE label=t!(audit.resource_label) blank=t!(audit.anywhere) choices=resources selected=resource />
             <DayFields days />
-            <Checkbox name=field::PROMINENT label="Important only" checked=prominent />
+            <Checkbox name=field::PROMINENT label=t!(audit.important_only) checked=prominent />
         </Filters>
     }
     .into_any()
@@ -42,17 +43,17 @@ pub fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
 pub fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, String)| {
         let label = match name {
-            field::TEXT => format!("Search: {}", visible(&value).0),
-            field::ACTOR => format!("Actor: {}", label_of(&choices.actors(&value), &value)),
+            field::TEXT => t!(audit.active_search, text = visible(&value).0),
+            field::ACTOR => t!(audit.active_actor, name = label_of(&choices.actors(&value), &value)),
             field::KIND => match (value.parse::<EventKind>(), Area::named(&value)) {
                 (Ok(kind), _) => kind.title().to_owned(),
                 (_, Some(area)) => area.all(),
                 _ => value.clone(),
             },
-            field::RESOURCE => format!("Resource: {}", label_of(&choices.resources(&value), &value)),
-            field::REQUEST => format!("Request {}", visible(&value).0),
-            field::SESSION => "One break-glass session".to_owned(),
-            field::PROMINENT => "Important only".to_owned(),
+            field::RESOURCE => t!(audit.active_resource, resource = label_of(&choices.resources(&value), &value)),
+            field::REQUEST => t!(audit.active_request, request = visible(&value).0),
+            field::SESSION => t!(audit.active_session).to_owned(),
+            field::PROMINENT => t!(audit.important_only).to_owned(),
             _ => day_in_words(name, &value),
         };
         ActiveFilter::new(label, wanted.without(name, &value))
@@ -66,16 +67,15 @@ pub fn exports(wanted: &Wanted, known: &VerificationView, moment: Moment) -> Any
     let count = known.count;
     let narrowing = wanted.narrowing();
     let (label, what) = match narrowing.len() {
-        0 => ("the whole log", format!("The whole log: {count} {}", if count == 1 { "event" } else { "events" })),
-        1 => ("filtered events", format!("Events that match your filter ({})", narrowing.join(", "))),
-        many => ("filtered events", format!("Events that match your {many} filters ({})", narrowing.join(", "))),
+        0 => (t!(audit.export_all_label), t!(audit.export_all, count)),
+        count => (t!(audit.export_filtered_label), t!(audit.export_filtered, count, filters = narrowing.join(", "))),
     };
     let formats = Format::ALL.map(|format| {
         let href = wanted.export(format, moment.zone);
         let good_for = match (format, narrowing.is_empty()) {
-            (Format::Csv, _) => "For spreadsheets. Not signed.",
-            (Format::Jsonl, true) => "Signed. Check it with countersign audit verify.",
-            (Format::Jsonl, false) => "Signed. Filtered-out events appear as hashes only.",
+            (Format::Csv, _) => t!(audit.csv_hint),
+            (Format::Jsonl, true) => t!(audit.signed_hint),
+            (Format::Jsonl, false) => t!(audit.signed_filtered_hint),
         };
         view! {
             <MenuItem href icon=Glyph::Download>
@@ -84,14 +84,14 @@ pub fn exports(wanted: &Wanted, known: &VerificationView, moment: Moment) -> Any
         }
     });
     let key = known.key.as_ref().map(|key| {
-        let says = format!("Verifies signed files. Key {key}.");
+        let says = t!(audit.public_key_hint, key);
         view! {
             <MenuItem href="/api/v1/audit-events/key.pem" icon=Glyph::Download>
-                <span class="menu-words">"Public key" <small>{says}</small></span>
+                <span class="menu-words">{t!(audit.public_key)} <small>{says}</small></span>
             </MenuItem>
         }
     });
-    let button = view! { <Icon glyph=Glyph::Download /> "Export" }.into_any();
+    let button = view! { <Icon glyph=Glyph::Download /> {t!(audit.export)} }.into_any();
     view! {
         <Menu id="audit-export-menu" label button class="btn btn-secondary" end=true>
             <p class="menu-label">{what}</p>

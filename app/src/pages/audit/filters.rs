@@ -53,14 +53,14 @@ impl Wanted {
             match (text.parse::<EventKind>(), Area::named(text)) {
                 (Ok(kind), _) if !kinds.contains(&kind) => kinds.push(kind),
                 (_, Some(area)) if !areas.contains(&area) => areas.push(area),
-                (Err(()), None) => strange.push(format!("“{text}” is not a kind of event")),
+                (Err(()), None) => strange.push(t!(audit.not_a_kind, text)),
                 _ => {}
             }
         }
         // What a whole area holds need not be named.
         kinds.retain(|kind| !areas.iter().any(|area| area.holds(*kind)));
-        let resource = read_value(field::RESOURCE, &mut strange, Resource::read, "is not a resource");
-        let session = read_value(field::SESSION, &mut strange, parsed, "is not the id of a break-glass session");
+        let resource = read_value(field::RESOURCE, &mut strange, Resource::read, t!(filters.not_a_resource));
+        let session = read_value(field::SESSION, &mut strange, parsed, t!(filters.not_a_session_id));
         let days = DayRange::read(&mut strange);
         Self {
             actor: page::query(field::ACTOR),
@@ -121,8 +121,15 @@ impl Wanted {
         let mut names: Vec<&str> = self.given().into_iter().map(|(name, _)| name).collect();
         names.dedup();
         let words = |name| match name {
-            field::TEXT => "text",
-            field::PROMINENT => "important only",
+            field::TEXT => t!(audit.filter_text),
+            field::ACTOR => t!(audit.filter_actor),
+            field::KIND => t!(audit.filter_kind),
+            field::RESOURCE => t!(audit.filter_resource),
+            field::REQUEST => t!(audit.filter_request),
+            field::SESSION => t!(audit.filter_session),
+            FROM => t!(audit.filter_from),
+            UNTIL => t!(audit.filter_until),
+            field::PROMINENT => t!(audit.filter_important),
             other => other,
         };
         names.into_iter().map(words).collect()

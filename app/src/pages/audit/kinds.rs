@@ -2,6 +2,7 @@
 
 use governance::event::EventKind;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Button, Count, Glyph, Icon, Menu, Script};
 
@@ -18,17 +19,17 @@ pub struct Area {
 impl Area {
     /// All of them, in the order in which they are offered. What auditors ask for most comes first.
     pub const ALL: &'static [Self] = &[
-        Self { word: "break-glass", title: "Break-glass", keys: &["break_glass"] },
-        Self { word: "requests", title: "Requests", keys: &["request"] },
-        Self { word: "policies", title: "Policies", keys: &["policy", "binding", "action"] },
-        Self { word: "people", title: "People", keys: &["member", "delegation", "team", "org_role"] },
-        Self { word: "resources", title: "Resources", keys: &["project", "environment", "cluster"] },
+        Self { word: "break-glass", title: t!(audit.area_break_glass), keys: &["break_glass"] },
+        Self { word: "requests", title: t!(audit.area_requests), keys: &["request"] },
+        Self { word: "policies", title: t!(audit.area_policies), keys: &["policy", "binding", "action"] },
+        Self { word: "people", title: t!(audit.area_people), keys: &["member", "delegation", "team", "org_role"] },
+        Self { word: "resources", title: t!(audit.area_resources), keys: &["project", "environment", "cluster"] },
         Self {
             word: "integrations",
-            title: "Integrations",
+            title: t!(audit.area_integrations),
             keys: &["token", "service_account", "webhook", "executor"],
         },
-        Self { word: "organization", title: "Organization and audit log", keys: &["organization", "audit"] },
+        Self { word: "organization", title: t!(audit.area_organization), keys: &["organization", "audit"] },
     ];
 
     /// The one with this word.
@@ -48,7 +49,7 @@ impl Area {
 
     /// "Break-glass: all events".
     pub fn all(&self) -> String {
-        format!("{}: all events", self.title)
+        t!(audit.active_area, area = self.title)
     }
 }
 
@@ -58,7 +59,7 @@ impl Area {
 pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
     let count = chosen.len() as u64;
     let button = view! {
-        "Kind"
+        {t!(audit.kinds_button)}
         <span id="kinds-count" data-part="">{(count > 0).then(|| view! { <Count value=count accent=true /> })}</span>
         <Icon glyph=Glyph::ChevronDown />
     };
@@ -76,7 +77,7 @@ pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
         view! {
             <fieldset class="kinds-area">
                 <legend>{area.title}</legend>
-                {option(area.word, "All of these".to_owned())}
+                {option(area.word, t!(audit.all_of_area).to_owned())}
                 <div class="kinds-single">{kinds}</div>
             </fieldset>
         }
@@ -84,13 +85,13 @@ pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
     let areas: Vec<_> = areas.collect();
     view! {
         <div class="kinds">
-            <Menu id="kinds" label="Choose kinds of events" button=button.into_any() class="btn btn-secondary">
+            <Menu id="kinds" label=t!(audit.kinds_label) button=button.into_any() class="btn btn-secondary">
                 <choice-search>
-                    <input type="search" class="input" placeholder="Search kinds" aria-label="Search kinds" autocomplete="off" hidden=true />
+                    <input type="search" class="input" placeholder=t!(audit.search_kinds) aria-label=t!(audit.search_kinds) autocomplete="off" hidden=true />
                     <span class="sr-only" role="status"></span>
                     {areas}
                 </choice-search>
-                <div class="kinds-apply filters-send"><Button>"Show events"</Button></div>
+                <div class="kinds-apply filters-send"><Button>{t!(audit.show_events)}</Button></div>
             </Menu>
         </div>
         <Script name="choice-search.js" text=include_str!("../../../../public/choice-search.js") />

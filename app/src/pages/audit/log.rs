@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::audit;
 use service::page::Seek;
+use words::view;
 
 use super::days::EventDays;
 use super::filter_form::{active_filters, exports, filter_form};
@@ -60,34 +61,34 @@ fn show(data: Log) -> impl IntoView {
     let list = match (found.items.is_empty(), older.clone()) {
         (false, _) => view! { <EventDays events=found.items moment /> }.into_any(),
         (true, Some(older)) => view! {
-            <EmptyState icon=Glyph::Search title="No matches in this part of the log" text="A search looks through 10,000 events at a time.">
-                <LinkButton href=older>"Search older events"</LinkButton>
+            <EmptyState icon=Glyph::Search title=t!(audit.search_paused_title) text=t!(audit.search_paused_text)>
+                <LinkButton href=older>{t!(audit.search_older)}</LinkButton>
             </EmptyState>
         }
         .into_any(),
         (true, None) if wanted.session.is_some() => view! {
-            <EmptyState icon=Glyph::ScrollText title="No events of this break-glass session" text="Remove other filters, or choose another session.">
-                <LinkButton href="/break-glass">"All sessions"</LinkButton>
+            <EmptyState icon=Glyph::ScrollText title=t!(audit.no_session_events_title) text=t!(audit.no_session_events_text)>
+                <LinkButton href="/break-glass">{t!(audit.all_sessions)}</LinkButton>
             </EmptyState>
         }
         .into_any(),
         (true, None) => view! {
-            <EmptyState icon=Glyph::ScrollText title="No events match these filters" text="Choose a longer time, or remove a filter.">
-                <LinkButton href="/audit">"All events"</LinkButton>
+            <EmptyState icon=Glyph::ScrollText title=t!(audit.no_matches_title) text=t!(audit.no_matches_text)>
+                <LinkButton href="/audit">{t!(audit.all_events)}</LinkButton>
             </EmptyState>
         }
         .into_any(),
     };
     view! {
-        <Title text="Audit" />
+        <Title text=t!(audit.title) />
         <div class="page">
             <PageHeader
-                title="Audit"
-                description=format!("A permanent record of all activity. Times are in {}.", moment.zone)
+                title=t!(audit.title)
+                description=t!(audit.description, zone = moment.zone)
                 actions=view! { <div id="audit-export">{export}</div> }.into_any()
             />
             <AuditStatus known moment />
-            <div id="audit-time"><Tabs label="Time" tabs=tabs /></div>
+            <div id="audit-time"><Tabs label=t!(audit.time_label) tabs=tabs /></div>
             <FilterForm parts="audit-export audit-time audit-found">{form}</FilterForm>
             <div id="audit-found" class="stack" data-found=says>
                 {strange(&wanted.strange, wanted.at(None))}
@@ -101,9 +102,8 @@ fn show(data: Log) -> impl IntoView {
 
 fn summary(wanted: &Wanted, found: &Page<EventView>) -> String {
     let count = found.items.len();
-    let events = format!("{count} {}", if count == 1 { "event" } else { "events" });
     match (&wanted.text, &found.next) {
-        (Some(_), Some(_)) => format!("{events} in this part of the log"),
-        _ => events,
+        (Some(_), Some(_)) => t!(audit.events_in_part, count),
+        _ => t!(audit.events, count),
     }
 }

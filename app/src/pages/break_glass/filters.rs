@@ -35,8 +35,8 @@ impl Wanted {
     /// Reads the address of the page.
     pub fn read() -> Self {
         let mut strange = Vec::new();
-        let sessions = read_value(field::SESSIONS, &mut strange, parsed, "is not a state of a session");
-        let resource = read_value(field::RESOURCE, &mut strange, Resource::read, "is not a resource");
+        let sessions = read_value(field::SESSIONS, &mut strange, parsed, t!(filters.not_a_session_state));
+        let resource = read_value(field::RESOURCE, &mut strange, Resource::read, t!(filters.not_a_resource));
         let days = DayRange::read(&mut strange);
         Self {
             sessions: sessions.unwrap_or_default(),

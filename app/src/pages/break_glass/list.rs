@@ -2,7 +2,6 @@
 
 use governance::Permission;
 use governance::ids::MemberId;
-use governance::policy::quorum::count_of;
 use governance::wire::Page;
 use governance::wire::break_glass::SessionView;
 use governance::wire::requests::RequestView;
@@ -10,6 +9,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, SessionFilter};
 use service::page::Seek;
+use words::view;
 
 use super::filters::{Wanted, field};
 use super::table::SessionsTable;
@@ -64,17 +64,21 @@ pub fn SessionsPage() -> impl IntoView {
 fn show(data: Sessions) -> impl IntoView {
     let Sessions { wanted, found, owing, waiting, choices, me, may_start, moment } = data;
     let start = may_start.then(|| {
-        view! { <LinkButton href="/break-glass/start" variant=Variant::Primary icon=Glyph::Siren>"Start break-glass"</LinkButton> }
+        view! { <LinkButton href="/break-glass/start" variant=Variant::Primary icon=Glyph::Siren>{t!(break_glass.start)}</LinkButton> }
     });
-    let export = view! { <LinkButton href=wanted.export(moment.zone) icon=Glyph::Download>"Export CSV"</LinkButton> };
+    let export = view! { <LinkButton href=wanted.export(moment.zone) icon=Glyph::Download>{t!(break_glass.export)}</LinkButton> };
     let today = moment.local(moment.now).date_naive();
     let tabs = period_tabs(&PERIODS, wanted.days, today, |days| wanted.within(days));
     let (form, filters) = (filter_form(&wanted, &choices), active_filters(&wanted, &choices));
     let first = wanted.after.as_ref().map(|_| wanted.at(None));
     let further = found.next.as_deref().map(|next| wanted.at(Some(next)));
     let oldest_first = matches!(wanted.sessions, SessionFilter::Owing | SessionFilter::Overdue);
-    let (to_newest, to_older) = if oldest_first { ("Oldest", "Newer") } else { ("Newest", "Older") };
-    let summary = count_of(found.items.len(), "session");
+    let (to_newest, to_older) = if oldest_first {
+        (t!(break_glass.page_oldest), t!(break_glass.page_newer))
+    } else {
+        (t!(break_glass.page_newest), t!(break_glass.page_older))
+    };
+    let summary = t!(break_glass.sessions, count = found.items.len());
     let says = summary.clone();
     let to_review = if wanted.sessions == SessionFilter::Owing { None } else { to_review(owing) };
     let list = if found.items.is_empty() {
@@ -83,17 +87,17 @@ fn show(data: Sessions) -> impl IntoView {
         view! { <SessionsTable sessions=found.items moment /> }.into_any()
     };
     view! {
-        <Title text="Break-glass" />
+        <Title text=t!(break_glass.title) />
         <div class="page">
             <div id="sessions-head" data-live="">
                 <PageHeader
-                    title="Break-glass"
-                    description=format!("Emergency access that skips approvals. Time-limited, logged and reviewed. Times are in {}.", moment.zone)
+                    title=t!(break_glass.title)
+                    description=t!(break_glass.description, zone = moment.zone)
                     actions=view! { {export} {start} }.into_any()
                 />
             </div>
             <div id="sessions-waiting" class="stack" data-live=""><Waiting requests=waiting me moment /></div>
-            <div id="sessions-time"><Tabs label="Time" tabs=tabs /></div>
+            <div id="sessions-time"><Tabs label=t!(break_glass.time_label) tabs=tabs /></div>
             <FilterForm parts="sessions-head sessions-time sessions">{form}</FilterForm>
             <div id="sessions" class="stack" data-live="" data-live-sessions="" data-found=says>
                 {strange(&wanted.strange, wanted.at(None))}
@@ -110,11 +114,10 @@ fn show(data: Sessions) -> impl IntoView {
 fn to_review(owing: u64) -> Option<AnyView> {
     let says = match owing {
         0 => return None,
-        1 => "1 session needs a review. ".to_owned(),
-        many => format!("{many} sessions need a review. "),
+        count => t!(break_glass.need_review, count),
     };
     let href = Wanted { sessions: SessionFilter::Owing, ..Wanted::default() }.at(None);
-    Some(view! { <p>{says} <a class="link" href=href>"Show what needs review"</a></p> }.into_any())
+    Some(view! { <p>{says} <a class="link" href=href>{t!(break_glass.show_need_review)}</a></p> }.into_any())
 }
 
 /// What stands in place of the table.
@@ -123,22 +126,22 @@ fn nothing(wanted: &Wanted, further: Option<String>) -> AnyView {
     let in_time = !given.is_empty() && given.iter().all(|(name, _)| [FROM, UNTIL].contains(name));
     if let Some(further) = further {
         view! {
-            <EmptyState icon=Glyph::Search title="No matches among these sessions" text="A search looks through 2,000 sessions at a time.">
-                <LinkButton href=further>"Search on"</LinkButton>
+            <EmptyState icon=Glyph::Search title=t!(break_glass.search_paused_title) text=t!(break_glass.search_paused_text)>
+                <LinkButton href=further>{t!(break_glass.search_on)}</LinkButton>
             </EmptyState>
         }
         .into_any()
     } else if in_time {
         view! {
-            <EmptyState icon=Glyph::Siren title="No one skipped approvals" text="There was no break-glass session in this time.">
-                <LinkButton href="/break-glass">"All sessions"</LinkButton>
+            <EmptyState icon=Glyph::Siren title=t!(break_glass.quiet_period_title) text=t!(break_glass.quiet_period_text)>
+                <LinkButton href="/break-glass">{t!(break_glass.all_sessions)}</LinkButton>
             </EmptyState>
         }
         .into_any()
     } else if !given.is_empty() || wanted.after.is_some() {
         view! {
-            <EmptyState icon=Glyph::Siren title="No sessions match these filters" text="Choose a longer time, or remove a filter.">
-                <LinkButton href="/break-glass">"All sessions"</LinkButton>
+            <EmptyState icon=Glyph::Siren title=t!(break_glass.no_matches_title) text=t!(break_glass.no_matches_text)>
+                <LinkButton href="/break-glass">{t!(break_glass.all_sessions)}</LinkButton>
             </EmptyState>
         }
         .into_any()
@@ -146,10 +149,10 @@ fn nothing(wanted: &Wanted, further: Option<String>) -> AnyView {
         view! {
             <EmptyState
                 icon=Glyph::Siren
-                title="No one has used break-glass"
-                text="In an emergency, people with permission can skip approvals for a limited time. The security team is notified, and someone else reviews each session."
+                title=t!(break_glass.never_used_title)
+                text=t!(break_glass.never_used_text)
             >
-                <LinkButton href="/settings/org-roles">"See who has permission"</LinkButton>
+                <LinkButton href="/settings/org-roles">{t!(break_glass.see_permission)}</LinkButton>
             </EmptyState>
         }
         .into_any()
@@ -158,13 +161,13 @@ fn nothing(wanted: &Wanted, further: Option<String>) -> AnyView {
 
 /// What the reviews can be narrowed to.
 const REVIEWS: [(SessionFilter, &str); 7] = [
-    (SessionFilter::Active, "Active now"),
-    (SessionFilter::Over, "Ended"),
-    (SessionFilter::Owing, "Needs review"),
-    (SessionFilter::Overdue, "Review overdue"),
-    (SessionFilter::Reviewed, "Reviewed"),
-    (SessionFilter::Justified, "Justified"),
-    (SessionFilter::Unjustified, "Not justified"),
+    (SessionFilter::Active, t!(break_glass.filter_active)),
+    (SessionFilter::Over, t!(break_glass.filter_ended)),
+    (SessionFilter::Owing, t!(break_glass.needs_review)),
+    (SessionFilter::Overdue, t!(break_glass.review_overdue)),
+    (SessionFilter::Reviewed, t!(break_glass.reviewed)),
+    (SessionFilter::Justified, t!(break_glass.justified)),
+    (SessionFilter::Unjustified, t!(break_glass.not_justified)),
 ];
 
 fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
@@ -175,10 +178,10 @@ fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
     let (days, review) = (wanted.days, wanted.sessions.word());
     let active = wanted.given().iter().filter(|(name, _)| *name != field::TEXT).count() as u64;
     view! {
-        <Filters label="Filter sessions" search="Reason, policy, person or place" searched=text active>
-            <Select name=field::HOLDER label="Person" blank="Anyone" choices=members selected=holder />
-            <Select name=field::RESOURCE label="Where" blank="Anywhere" choices=resources selected=resource />
-            <Select name=field::SESSIONS label="Review" blank="Any review" choices=reviews selected=review />
+        <Filters label=t!(break_glass.filters_label) search=t!(break_glass.search_placeholder) searched=text active>
+            <Select name=field::HOLDER label=t!(break_glass.person_label) blank=t!(break_glass.anyone) choices=members selected=holder />
+            <Select name=field::RESOURCE label=t!(break_glass.where_label) blank=t!(break_glass.anywhere) choices=resources selected=resource />
+            <Select name=field::SESSIONS label=t!(break_glass.review_label) blank=t!(break_glass.any_review) choices=reviews selected=review />
             <DayFields days />
         </Filters>
     }
@@ -189,9 +192,9 @@ fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
 fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, String)| {
         let label = match name {
-            field::TEXT => format!("Search: {}", visible(&value).0),
-            field::HOLDER => format!("Person: {}", label_of(&choices.members(&value), &value)),
-            field::RESOURCE => format!("Where: {}", label_of(&choices.resources(&value), &value)),
+            field::TEXT => t!(break_glass.active_search, text = visible(&value).0),
+            field::HOLDER => t!(break_glass.active_person, name = label_of(&choices.members(&value), &value)),
+            field::RESOURCE => t!(break_glass.active_where, resource = label_of(&choices.resources(&value), &value)),
             field::SESSIONS => {
                 let review = REVIEWS.into_iter().find(|(sessions, _)| *sessions == wanted.sessions);
                 review.map_or(value, |(_, label)| label.to_owned())
@@ -209,12 +212,12 @@ fn Waiting(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl Int
     if requests.is_empty() {
         return None;
     }
-    let counted = count_of(requests.len(), "request");
+    let counted = t!(break_glass.requests, count = requests.len());
     let rows = requests.into_iter().map(move |request| view! { <RequestRow request me moment /> });
     Some(view! {
         <Card
-            title="Waiting for approval"
-            description="These sessions start once they're approved."
+            title=t!(break_glass.waiting_title)
+            description=t!(break_glass.waiting_text)
             flush=true
             actions=view! { <span class="text-muted">{counted}</span> }.into_any()
         >

@@ -12,6 +12,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, AlertedMember, Story};
 use service::{notifications, requests};
+use words::view;
 
 use crate::actions;
 use crate::components::break_glass::{
@@ -71,7 +72,7 @@ pub fn SessionPage() -> impl IntoView {
 fn show(data: SessionPageData) -> impl IntoView {
     let SessionPageData { story, bypassed, me, ending, moment } = data;
     let Story { session, timeline, told, owners, .. } = story;
-    let title = format!("Break-glass session of {}", visible(&session.holder.name).0);
+    let title = t!(break_glass_session.title, name = visible(&session.holder.name).0);
     let active = session.state == SessionState::Active;
     let badges = view! {
         <SessionBadge state=session.state by_holder=ended_by_holder(&session) large=true />
@@ -80,18 +81,18 @@ fn show(data: SessionPageData) -> impl IntoView {
     let lapsing: Vec<RequestView> =
         bypassed.iter().filter(|request| request.state == StateName::Approved).cloned().collect();
     let jump = session.can_review.then(|| {
-        view! { <LinkButton href="#session-review" variant=Variant::Primary icon=Glyph::Eye>"Review session"</LinkButton> }
+        view! { <LinkButton href="#session-review" variant=Variant::Primary icon=Glyph::Eye>{t!(break_glass_session.review_button)}</LinkButton> }
     });
     let end = (session.can_revoke && ending)
         .then(|| view! { <RevokeCard session=session.clone() lapsing=lapsing.clone() /> });
     let dialog = (session.can_revoke && !ending).then(|| view! { <RevokeDialog session=session.clone() lapsing /> });
     let revoke = (session.can_revoke && !ending).then(|| {
-        view! { <Button opens=REVOKE variant=Variant::Danger icon=Glyph::X>"End this session…"</Button> }
+        view! { <Button opens=REVOKE variant=Variant::Danger icon=Glyph::X>{t!(break_glass_session.end_button)}</Button> }
     });
     let hazard = active.then(|| {
         view! {
-            <Notice tone=Tone::Hazard title="Approvals and freezes are skipped">
-                <p>"No one has to approve the actions below. The session ends " {moment.distance(session.ends_at)} "."</p>
+            <Notice tone=Tone::Hazard title=t!(break_glass_session.active_title)>
+                <p>{rich!(break_glass_session.active_text, when = moment.distance(session.ends_at))}</p>
             </Notice>
         }
     });
@@ -106,7 +107,7 @@ fn show(data: SessionPageData) -> impl IntoView {
         <Title text=title.clone() />
         <div class="page">
             <div id="session-head" data-live="" data-live-sessions="">
-                <PageHeader title breadcrumb=vec![Crumb::new("Break-glass", "/break-glass")] badges=badges.into_any() actions=view! { {jump} {revoke} }.into_any() />
+                <PageHeader title breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")] badges=badges.into_any() actions=view! { {jump} {revoke} }.into_any() />
             </div>
             {refusals.into_iter().filter_map(refusal).collect_view()}
             <div id="session-hazard" data-live="">{hazard}</div>
@@ -115,7 +116,7 @@ fn show(data: SessionPageData) -> impl IntoView {
                 <div class="stack">
                     <div id="session-facts" data-live=""><SessionFacts session=session.clone() moment /></div>
                     <div id="session-bypassed" data-live=""><Bypassed requests=bypassed me moment /></div>
-                    <Card title="Timeline">
+                    <Card title=t!(break_glass_session.timeline_title)>
                         <div id="timeline" data-live=""><Timeline>
                             {named_once(timeline).into_iter().map(|event| view! { <EventItem event moment story=true /> }).collect_view()}
                             {unwritten}
@@ -123,7 +124,7 @@ fn show(data: SessionPageData) -> impl IntoView {
                     </Card>
                     {wide}
                 </div>
-                <aside class="stack" aria-label="Review and notifications">
+                <aside class="stack" aria-label=t!(break_glass_session.aside_label)>
                     {beside}
                     <div id="session-told" data-live=""><WhoWasTold told /></div>
                 </aside>
@@ -167,9 +168,13 @@ fn SessionFacts(session: SessionView, moment: Moment) -> impl IntoView {
         .collect();
     let tokens: Vec<String> = session.tokens.iter().map(|token| visible(&token.name).0).collect();
     let ended = session.ended_at.map(|at| match &session.revoked_by {
-        Some(_) if ended_by_holder(&session) => view! { "Early, " {moment.both(at)} }.into_any(),
-        Some(by) => view! { {format!("By {}, ", visible(&by.name).0)} {moment.both(at)} }.into_any(),
-        None => view! { "Expired, " {moment.both(at)} }.into_any(),
+        Some(_) if ended_by_holder(&session) => {
+            view! { {rich!(break_glass_session.ended_early, when = moment.both(at))} }.into_any()
+        }
+        Some(by) => {
+            view! { {t!(break_glass_session.ended_by, name = visible(&by.name).0)} {moment.both(at)} }.into_any()
+        }
+        None => view! { {rich!(break_glass_session.expired, when = moment.both(at))} }.into_any(),
     });
     let because = session.revoked_because.clone();
     let length = chrono::TimeDelta::seconds(session.seconds);
@@ -177,18 +182,18 @@ fn SessionFacts(session: SessionView, moment: Moment) -> impl IntoView {
     view! {
         <Card>
             <Facts>
-                <Fact term="Person"><Person name=session.holder.name /></Fact>
-                <Fact term="Reason"><div class="quote"><PlainText text=session.reason /></div></Fact>
-                <Fact term="Actions"><ul>{actions}</ul></Fact>
-                <Fact term="Where">{visible(&session.scope_says).0}</Fact>
-                <Fact term="API tokens">{if tokens.is_empty() { "None".to_owned() } else { tokens.join(", ") }}</Fact>
-                <Fact term="Request"><a class="link" href=format!("/approvals/{}", session.request)>"View request"</a></Fact>
-                <Fact term="Started">{moment.both(session.started_at)}</Fact>
-                <Fact term=if ended.is_some() { "Ended" } else { "Ends" }>
+                <Fact term=t!(break_glass_session.person_term)><Person name=session.holder.name /></Fact>
+                <Fact term=t!(break_glass_session.reason_term)><div class="quote"><PlainText text=session.reason /></div></Fact>
+                <Fact term=t!(break_glass_session.actions_term)><ul>{actions}</ul></Fact>
+                <Fact term=t!(break_glass_session.where_term)>{visible(&session.scope_says).0}</Fact>
+                <Fact term=t!(break_glass_session.tokens_term)>{if tokens.is_empty() { t!(break_glass_session.no_tokens).to_owned() } else { tokens.join(", ") }}</Fact>
+                <Fact term=t!(break_glass_session.request_term)><a class="link" href=format!("/approvals/{}", session.request)>{t!(break_glass_session.view_request)}</a></Fact>
+                <Fact term=t!(break_glass_session.started_term)>{moment.both(session.started_at)}</Fact>
+                <Fact term=if ended.is_some() { t!(break_glass_session.ended_term) } else { t!(break_glass_session.ends_term) }>
                     {ended.unwrap_or_else(|| moment.both(session.ends_at))}
                     {(!because.is_empty()).then(|| view! { <div class="quote"><Markdown text=because.clone() /></div> })}
                 </Fact>
-                <Fact term="Duration">{lasts}</Fact>
+                <Fact term=t!(break_glass_session.duration_term)>{lasts}</Fact>
             </Facts>
         </Card>
     }
@@ -197,85 +202,85 @@ fn SessionFacts(session: SessionView, moment: Moment) -> impl IntoView {
 #[component]
 fn Bypassed(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
     let content = if requests.is_empty() {
-        view! { <EmptyState icon=Glyph::ShieldCheck title="No approvals were skipped" text="Requests that skip approvals in this session appear here." /> }
+        view! { <EmptyState icon=Glyph::ShieldCheck title=t!(break_glass_session.nothing_skipped_title) text=t!(break_glass_session.nothing_skipped_text) /> }
             .into_any()
     } else {
         let row = |request: RequestView| {
             let bypassed = request.bypass.clone().map(|bypass| bypass.bypassed).unwrap_or_default();
             view! {
                 <RequestRow request me moment />
-                <li class="bypassed-what"><p>"Skipped:"</p> <BypassedList bypassed /></li>
+                <li class="bypassed-what"><p>{t!(break_glass_session.skipped_label)}</p> <BypassedList bypassed /></li>
             }
         };
         view! { <ul class="rows">{requests.into_iter().map(row).collect_view()}</ul> }.into_any()
     };
-    view! { <Card title="Skipped approvals" flush=true>{content}</Card> }
+    view! { <Card title=t!(break_glass_session.skipped_title) flush=true>{content}</Card> }
 }
 
 #[component]
 fn Review(session: SessionView, owners: Vec<Ref>, moment: Moment) -> impl IntoView {
-    let due = session.review_due.map(|due| view! { "Due " {moment.both(due)} "." });
+    let due = session.review_due.map(|due| view! { {rich!(break_glass_session.review_due, when = moment.both(due))} });
     let content = match (session.debt, session.review.clone()) {
         (_, Some(review)) => {
             let (tone, says) = if review.justified {
-                (Tone::Ok, "Justified")
+                (Tone::Ok, t!(break_glass.justified))
             } else {
-                (Tone::Danger, "Not justified")
+                (Tone::Danger, t!(break_glass.not_justified))
             };
             let follow_ups = review.follow_ups.clone();
             view! {
                 <div class="grid gap-3">
-                    <Notice tone title=says><p>{format!("Reviewed by {}, ", visible(&review.by.name).0)} {moment.both(review.at)}</p></Notice>
+                    <Notice tone title=says><p>{t!(break_glass_session.reviewed_by, name = visible(&review.by.name).0)} {moment.both(review.at)}</p></Notice>
                     <div class="quote"><Markdown text=review.account /></div>
                     {if follow_ups.is_empty() {
-                        view! { <p class="text-muted">"No follow-ups."</p> }.into_any()
+                        view! { <p class="text-muted">{t!(break_glass_session.no_follow_ups)}</p> }.into_any()
                     } else {
-                        view! { <h3 class="font-medium">"Follow-ups"</h3> <FollowUps follow_ups moment /> }.into_any()
+                        view! { <h3 class="font-medium">{t!(break_glass_session.follow_ups_title)}</h3> <FollowUps follow_ups moment /> }.into_any()
                     }}
                 </div>
             }
             .into_any()
         }
         (Debt::None, None) => {
-            view! { <p class="text-muted">"Someone else reviews this session after it ends."</p> }.into_any()
+            view! { <p class="text-muted">{t!(break_glass_session.review_later)}</p> }.into_any()
         }
         (_, None) if session.can_review => view! {
-            <p class="mb-3">"You can review this session. " {due}</p>
+            <p class="mb-3">{rich!(break_glass_session.you_can_review, due)}</p>
             <ReviewForm session=session.id owners />
         }
         .into_any(),
         (_, None) => {
-            view! { <p>"Someone else with the permission " <Code>"break_glass.review"</Code> " must review this session. " {due}</p> }
+            view! { <p>{rich!(break_glass_session.others_must_review, permission = <Code>"break_glass.review"</Code>, due)}</p> }
                 .into_any()
         }
     };
-    view! { <Card title="Review">{content}</Card> }
+    view! { <Card title=t!(break_glass_session.review_title)>{content}</Card> }
 }
 
 #[component]
 fn WhoWasTold(told: Vec<AlertedMember>) -> impl IntoView {
     let item = |told: AlertedMember| {
         let says = match (told.read, told.alerts) {
-            (read, alerts) if read == alerts => "Read".to_owned(),
-            (0, _) => "Not read yet".to_owned(),
-            (read, alerts) => format!("Read {read} of {alerts}"),
+            (read, alerts) if read == alerts => t!(break_glass_session.all_read).to_owned(),
+            (0, _) => t!(break_glass_session.none_read).to_owned(),
+            (read, alerts) => t!(break_glass_session.some_read, read, total = alerts),
         };
         view! { <li class="told"><Person name=told.member.name /> <span class="text-muted text-sm">{says}</span></li> }
     };
     let content = if told.is_empty() {
-        view! { <p class="text-muted">"No one was notified. Give someone the permission security.alerts."</p> }
-            .into_any()
+        view! { <p class="text-muted">{t!(break_glass_session.no_one_notified)}</p> }.into_any()
     } else {
         view! { <ul class="grid gap-2">{told.into_iter().map(item).collect_view()}</ul> }.into_any()
     };
-    view! { <Card title="Notified">{content}</Card> }
+    view! { <Card title=t!(break_glass_session.notified_title)>{content}</Card> }
 }
 
 #[component]
 fn RevokeDialog(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoView {
-    let keep = view! { <Button closes=REVOKE variant=Variant::Ghost>"Keep session"</Button> }.into_any();
+    let keep = view! { <Button closes=REVOKE variant=Variant::Ghost>{t!(break_glass_session.keep_session)}</Button> }
+        .into_any();
     view! {
-        <Dialog id=REVOKE title="End this session?"><EndForm session lapsing keep /></Dialog>
+        <Dialog id=REVOKE title=t!(break_glass_session.end_title)><EndForm session lapsing keep /></Dialog>
     }
 }
 
@@ -283,9 +288,10 @@ fn RevokeDialog(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoVie
 #[component]
 fn RevokeCard(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoView {
     let href = format!("/break-glass/{}", session.id);
-    let keep = view! { <LinkButton href variant=Variant::Ghost>"Keep session"</LinkButton> }.into_any();
+    let keep = view! { <LinkButton href variant=Variant::Ghost>{t!(break_glass_session.keep_session)}</LinkButton> }
+        .into_any();
     view! {
-        <Card title="End this session?" id="end"><div class="form"><EndForm session lapsing keep /></div></Card>
+        <Card title=t!(break_glass_session.end_title) id="end"><div class="form"><EndForm session lapsing keep /></div></Card>
     }
 }
 

@@ -13,6 +13,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::break_glass::{self, Readiness};
 use service::directory;
+use words::view;
 
 use crate::actions;
 use crate::components::accounts::StepUp;
@@ -67,28 +68,28 @@ fn show(data: StartPageData) -> impl IntoView {
     let StartPageData { readiness, projects, clusters, waiting, active, step_up, moment } = data;
     let Readiness { limits, tokens, obstacle, policies, reviewable } = readiness;
     let waits = waiting.into_iter().map(|request| {
-        let says = format!("Request #{}", request.number);
+        let says = t!(break_glass_start.pending_link, number = request.number);
         view! {
-            <Notice tone=Tone::Info title="You already requested a session">
-                <p><a class="link" href=format!("/approvals/{}", request.id)>{says}</a> " waits for approval."</p>
+            <Notice tone=Tone::Info title=t!(break_glass_start.pending_title)>
+                <p>{rich!(break_glass_start.pending_text, link = <a class="link" href=format!("/approvals/{}", request.id)>{says}</a>)}</p>
             </Notice>
         }
     });
     let content = match obstacle {
         Some(refusal) => view! {
             <Obstacle refusal active moment />
-            <div class="actions"><LinkButton href="/break-glass">"All sessions"</LinkButton></div>
+            <div class="actions"><LinkButton href="/break-glass">{t!(break_glass.all_sessions)}</LinkButton></div>
         }
         .into_any(),
         None => view! { <StartForm limits tokens policies reviewable projects clusters step_up /> }.into_any(),
     };
     view! {
-        <Title text="Start break-glass" />
+        <Title text=t!(break_glass_start.title) />
         <div class="page page-narrow">
             <PageHeader
-                title="Start break-glass"
-                breadcrumb=vec![Crumb::new("Break-glass", "/break-glass")]
-                description="Use only when you can't wait for approval."
+                title=t!(break_glass_start.title)
+                breadcrumb=vec![Crumb::new(t!(break_glass.title), "/break-glass")]
+                description=t!(break_glass_start.description)
             />
             {waits.collect_view()}
             {content}
@@ -112,50 +113,52 @@ fn StartForm(
 ) -> impl IntoView {
     let form = Typed::new(form::of::<StartSession>());
     let labels = [
-        ("reason", "Reason"),
-        ("actions", "Actions"),
-        ("scope", "Where"),
-        ("minutes", "How long"),
-        ("tokens", "Tokens"),
-        ("understood", "I understand"),
-        ("code", "Code"),
-        ("passkey", "Passkey"),
+        ("reason", t!(break_glass_start.reason_label)),
+        ("actions", t!(break_glass_start.actions_label)),
+        ("scope", t!(break_glass_start.scope_field)),
+        ("minutes", t!(break_glass_start.duration_field)),
+        ("tokens", t!(break_glass_start.tokens_field)),
+        ("understood", t!(break_glass_start.understood_field)),
+        ("code", t!(break_glass_start.code_field)),
+        ("passkey", t!(break_glass_start.passkey_field)),
     ];
     let gated = !policies.is_empty();
     let first = gated.then(|| {
         let names = policies.iter().map(|name| visible(name).0).collect::<Vec<_>>().join(", ");
         view! {
-            <Notice tone=Tone::Info title=format!("This needs approval by {names} first")>
-                <p>"The session starts once it's approved. Until then, nothing is skipped."</p>
+            <Notice tone=Tone::Info title=t!(break_glass_start.approval_title, policies = names)>
+                <p>{t!(break_glass_start.approval_text)}</p>
             </Notice>
         }
     });
     let alone = (!reviewable).then(|| {
         view! {
-            <Notice tone=Tone::Warn title="No one else can review this session yet">
-                <p>"You can start it. Afterwards, someone else with the permission " <Code>"break_glass.review"</Code> " must review it."</p>
+            <Notice tone=Tone::Warn title=t!(break_glass_start.no_reviewer_title)>
+                <p>{rich!(break_glass_start.no_reviewer_text, permission = <Code>"break_glass.review"</Code>)}</p>
             </Notice>
         }
     });
     let nowhere = projects.is_empty() && clusters.is_empty();
-    let mut places = vec![Choice::new("organization", "The whole organization")];
+    let mut places = vec![Choice::new("organization", t!(break_glass_start.scope_organization))];
     if !nowhere {
-        places.insert(0, Choice::new("resources", "Only these resources"));
+        places.insert(0, Choice::new("resources", t!(break_glass_start.scope_resources)));
     }
     let scope = form.value("scope", if nowhere { "organization" } else { "resources" });
-    let named = (!tokens.is_empty()).then(|| view! {
-        <Card title="5. API tokens" description="The session covers what you request yourself. To cover a pipeline, choose its token.">
-            <CheckboxGroup
-                name="tokens[]"
-                legend="Your tokens"
-                choices=tokens.iter().map(|token| Choice::new(token.id.to_string(), token.name.clone())).collect()
-                selected=form.values("tokens", &[])
-                layout=ChoiceLayout::Columns
-                error=form.error("tokens")
-            />
-        </Card>
+    let named = (!tokens.is_empty()).then(|| {
+        view! {
+            <Card title=t!(break_glass_start.tokens_title) description=t!(break_glass_start.tokens_text)>
+                <CheckboxGroup
+                    name="tokens[]"
+                    legend=t!(break_glass_start.tokens_label)
+                    choices=tokens.iter().map(|token| Choice::new(token.id.to_string(), token.name.clone())).collect()
+                    selected=form.values("tokens", &[])
+                    layout=ChoiceLayout::Columns
+                    error=form.error("tokens")
+                />
+            </Card>
+        }
     });
-    let submit = if gated { "Request access" } else { "Start break-glass" };
+    let submit = if gated { t!(break_glass_start.submit_for_approval) } else { t!(break_glass_start.submit) };
     let covered = covered();
     view! {
         {first}
@@ -163,16 +166,16 @@ fn StartForm(
         <Form action={form::action::<StartSession>()} id="start-session">
             <ErrorSummary errors=form.problems(&labels) />
             <Once />
-            <Card title="1. Why" description="Shown in the audit log and to everyone who is notified.">
-                <Field name="reason" label="Reason" required=true error=form.error("reason")>
+            <Card title=t!(break_glass_start.why_title) description=t!(break_glass_start.why_text)>
+                <Field name="reason" label=t!(break_glass_start.reason_label) required=true error=form.error("reason")>
                     <TextArea rows=3 value=form.value("reason", "") />
                 </Field>
             </Card>
-            <Card title="2. What" description="Only these actions skip approvals. Choose what you need.">
-                <ChoiceSearch label="Search actions" count=covered.len()>
+            <Card title=t!(break_glass_start.what_title) description=t!(break_glass_start.what_text)>
+                <ChoiceSearch label=t!(break_glass_start.search_actions) count=covered.len()>
                     <CheckboxGroup
                         name="actions[]"
-                        legend="Actions"
+                        legend=t!(break_glass_start.actions_label)
                         choices=covered
                         selected=form.values("actions", &[])
                         layout=ChoiceLayout::Folded
@@ -181,11 +184,11 @@ fn StartForm(
                     />
                 </ChoiceSearch>
             </Card>
-            <Card title="3. Where">
+            <Card title=t!(break_glass_start.where_title)>
                 <div class="form">
                     <RadioGroup
                         name="scope"
-                        legend="Where it applies"
+                        legend=t!(break_glass_start.scope_label)
                         choices=places
                         selected=scope
                         layout=ChoiceLayout::Inline
@@ -194,24 +197,24 @@ fn StartForm(
                     <div class="form start-resources">{resources(form, &projects, &clusters)}</div>
                 </div>
             </Card>
-            <Card title="4. How long" description="Ends automatically and can't be extended.">
-                <Field name="minutes" label="Duration" required=true error=form.error("minutes")>
+            <Card title=t!(break_glass_start.duration_title) description=t!(break_glass_start.duration_text)>
+                <Field name="minutes" label=t!(break_glass_start.duration_label) required=true error=form.error("minutes")>
                     <Select choices=lengths(&limits) selected=form.value("minutes", &limits.shortest_minutes.to_string()) />
                 </Field>
             </Card>
             {named}
-            <Card class="start-understand" title="What to expect">
+            <Card class="start-understand" title=t!(break_glass_start.expect_title)>
                 <div class="form">
                     <ul class="list-disc ps-5">
-                        <li>"Your new requests for these actions and places need no approval and ignore freezes. Required reasons stay required."</li>
-                        <li>"Requests that you opened before still wait for approval. Open them again during the session."</li>
-                        <li>"The security team is notified when you start, each time you skip an approval, and when you finish."</li>
-                        <li>"Everything is logged permanently, and someone else reviews the session."</li>
+                        <li>{t!(break_glass_start.expect_no_approval)}</li>
+                        <li>{t!(break_glass_start.expect_earlier_requests)}</li>
+                        <li>{t!(break_glass_start.expect_notifications)}</li>
+                        <li>{t!(break_glass_start.expect_review)}</li>
                     </ul>
                     <div>
                         <Checkbox
                             name="understood"
-                            label="I understand: every skipped approval is logged, announced and reviewed"
+                            label=t!(break_glass_start.understood_label)
                             checked=form.chosen("understood", "true", false)
                         />
                         {form.error("understood").map(|error| view! {
@@ -221,7 +224,7 @@ fn StartForm(
                     {step_up.map(|ways| view! { <StepUp ways form={form::of::<StartSession>()} /> })}
                     <div class="actions">
                         <Button variant=Variant::Danger size=Size::Large icon=Glyph::Siren>{submit}</Button>
-                        <LinkButton href="/break-glass" variant=Variant::Ghost size=Size::Large>"Cancel"</LinkButton>
+                        <LinkButton href="/break-glass" variant=Variant::Ghost size=Size::Large>{t!(break_glass_start.cancel)}</LinkButton>
                     </div>
                 </div>
             </Card>
@@ -269,7 +272,7 @@ fn resources(form: Typed, projects: &[ProjectView], clusters: &[ClusterView]) ->
     let narrow = (!environments.is_empty()).then(|| {
         let selected = selected("environments");
         view! {
-            <CheckboxGroup name="environments[]" legend="Environments" choices=environments selected layout=ChoiceLayout::Folded />
+            <CheckboxGroup name="environments[]" legend=t!(break_glass_start.environments_label) choices=environments selected layout=ChoiceLayout::Folded />
         }
     });
     let wide = move |name: &'static str, legend: &'static str, choices: Vec<Choice>| {
@@ -285,8 +288,8 @@ fn resources(form: Typed, projects: &[ProjectView], clusters: &[ClusterView]) ->
     };
     view! {
         {narrow}
-        {wide("projects[]", "Whole projects", projects)}
-        {wide("clusters[]", "Clusters, with the environments that they host", clusters)}
+        {wide("projects[]", t!(break_glass_start.projects_label), projects)}
+        {wide("clusters[]", t!(break_glass_start.clusters_label), clusters)}
     }
 }
 

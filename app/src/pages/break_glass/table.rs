@@ -4,6 +4,7 @@ use chrono::{SecondsFormat, TimeDelta};
 use governance::time::duration_in_words;
 use governance::wire::break_glass::{SessionState, SessionView, SkippedView};
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::break_glass::{ReviewBadge, SessionBadge, open_follow_ups};
 use crate::components::plain_text::one_line;
@@ -11,7 +12,14 @@ use crate::components::requests::visible::visible;
 use crate::kit::{Cell, Column, Row, Table, absolute};
 use crate::moment::Moment;
 
-const COLUMNS: [&str; 6] = ["Date", "Person", "Where", "Duration", "Skipped", "Review"];
+const COLUMNS: [&str; 6] = [
+    t!(break_glass.date_column),
+    t!(break_glass.person_column),
+    t!(break_glass.where_column),
+    t!(break_glass.duration_column),
+    t!(break_glass.skipped_column),
+    t!(break_glass.review_column),
+];
 
 /// The table. On a phone, each session is a small card.
 #[component]
@@ -19,7 +27,7 @@ pub fn SessionsTable(sessions: Vec<SessionView>, moment: Moment) -> impl IntoVie
     let rows: Vec<_> = sessions.into_iter().map(|session| view! { <SessionLine session moment /> }).collect();
     view! {
         <div class="sessions">
-            <Table caption="Break-glass sessions" columns=COLUMNS.map(Column::text).to_vec() tall=true>{rows}</Table>
+            <Table caption=t!(break_glass.table_caption) columns=COLUMNS.map(Column::text).to_vec() tall=true>{rows}</Table>
         </div>
     }
 }
@@ -31,7 +39,7 @@ fn SessionLine(session: SessionView, moment: Moment) -> impl IntoView {
     let instant = session.started_at.to_rfc3339_opts(SecondsFormat::Secs, true);
     let active = session.state == SessionState::Active;
     let length = if active {
-        view! { "Ends " {moment.distance(session.ends_at)} }.into_any()
+        view! { {rich!(break_glass.ends, when = moment.distance(session.ends_at))} }.into_any()
     } else {
         duration_in_words(TimeDelta::seconds(session.seconds)).into_any()
     };
@@ -43,7 +51,10 @@ fn SessionLine(session: SessionView, moment: Moment) -> impl IntoView {
     let follow_ups = follow_ups
         .map(|says| view! { <a class="link session-more" href=format!("{href}#session-review")>{says}</a> }.into_any());
     let due = session.review_due.filter(|_| review.is_none());
-    let due = due.map(|due| view! { <span class="session-more">"due " {moment.distance(due)}</span> }.into_any());
+    let due = due.map(|due| {
+        view! { <span class="session-more">{rich!(break_glass.review_due, when = moment.distance(due))}</span> }
+            .into_any()
+    });
     let id = format!("session-{}", session.id);
     let (day, whole) = (started.format("%-d %b %Y, %H:%M").to_string(), absolute(&started));
     let (holder, scope) = (visible(&session.holder.name).0, visible(&session.scope_says).0);
@@ -70,13 +81,13 @@ fn skipped(skipped: &SkippedView, requests: u64) -> AnyView {
             names.push(&policy.name);
         }
     }
-    let freezes = skipped.freezes.iter().map(|freeze| format!("Freeze of {}", governance::event::frozen(freeze).0));
+    let freezes =
+        skipped.freezes.iter().map(|freeze| t!(break_glass.freeze, environment = governance::event::frozen(freeze).0));
     let names = names.into_iter().map(str::to_owned).chain(freezes);
     let names: Vec<_> = names.map(|name| view! { <li>{visible(&name).0}</li> }).collect();
     let count = match requests {
-        0 => return view! { <span class="text-muted">"Nothing skipped"</span> }.into_any(),
-        1 => "1 request".to_owned(),
-        many => format!("{many} requests"),
+        0 => return view! { <span class="text-muted">{t!(break_glass.nothing_skipped)}</span> }.into_any(),
+        count => t!(break_glass.requests, count),
     };
     view! { <ul class="skipped">{names}</ul> <span class="session-more">{count}</span> }.into_any()
 }

@@ -45,17 +45,19 @@ impl Choices {
     /// Resources as a [`Resource`] is written, and the one that is chosen. By id, as events lead here, so that a new slug
     /// breaks no address.
     pub fn resources(&self, chosen: &str) -> Vec<Choice> {
-        let project =
-            |one: &ProjectView| Choice::new(format!("project:{}", one.id), one.slug.clone()).group("Projects");
+        let project = |one: &ProjectView| {
+            Choice::new(format!("project:{}", one.id), one.slug.clone()).group(t!(filters.projects))
+        };
         let environments = |project: &ProjectView| {
             let slug = project.slug.clone();
             let choice = move |id: String, name: &str| {
-                Choice::new(format!("environment:{id}"), format!("{slug} / {name}")).group("Environments")
+                Choice::new(format!("environment:{id}"), format!("{slug} / {name}")).group(t!(filters.environments))
             };
             project.environments.iter().map(move |one| choice(one.id.to_string(), &one.name)).collect::<Vec<_>>()
         };
-        let cluster =
-            |one: &ClusterView| Choice::new(format!("cluster:{}", one.id), one.slug.clone()).group("Clusters");
+        let cluster = |one: &ClusterView| {
+            Choice::new(format!("cluster:{}", one.id), one.slug.clone()).group(t!(filters.clusters))
+        };
         let (projects, clusters) = (self.projects.iter().map(project), self.clusters.iter().map(cluster));
         with(chosen, projects.chain(self.projects.iter().flat_map(environments)).chain(clusters).collect())
     }
@@ -63,7 +65,7 @@ impl Choices {
 
 /// A service account, which stands after the people.
 pub fn of_service_account(account: &Ref) -> Choice {
-    Choice::new(account.id.to_string(), visible(&account.name).0).group("Service accounts")
+    Choice::new(account.id.to_string(), visible(&account.name).0).group(t!(filters.service_accounts))
 }
 
 /// What a value is called among its choices; itself where it is none of them.
@@ -76,7 +78,7 @@ pub fn label_of(choices: &[Choice], value: &str) -> String {
 fn with(chosen: &str, mut choices: Vec<Choice>) -> Vec<Choice> {
     if !chosen.is_empty() && !choices.iter().any(|choice| choice.value == chosen) {
         let label = chosen.split_once(':').map_or(chosen, |(_, named)| named).to_owned();
-        choices.push(Choice::new(chosen, label).group("Others"));
+        choices.push(Choice::new(chosen, label).group(t!(filters.others)));
     }
     choices
 }

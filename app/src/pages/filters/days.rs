@@ -5,6 +5,7 @@ use governance::Timestamp;
 use governance::time::start_of_day;
 use governance::zone::Tz;
 use leptos::prelude::*;
+use words::view;
 
 use super::{parsed, read_value};
 use crate::kit::{Tab, TextInput};
@@ -25,10 +26,10 @@ pub struct DayRange {
 impl DayRange {
     /// Reads the address of the page. What means nothing is added to `strange`.
     pub fn read(strange: &mut Vec<String>) -> Self {
-        let mut day = |name| read_value(name, strange, parsed, "is not a day, such as 2026-01-31");
+        let mut day = |name| read_value(name, strange, parsed, t!(filters.not_a_day));
         let days = Self { from: day(FROM), until: day(UNTIL) };
         if days.is_reversed() {
-            strange.push("“From” is later than “Until”".to_owned());
+            strange.push(t!(filters.days_reversed).to_owned());
         }
         days
     }
@@ -63,11 +64,8 @@ pub fn instant(at: Option<Timestamp>) -> Option<String> {
 
 /// A day that narrows: "From 31 Jan 2026".
 pub fn day_in_words(name: &str, value: &str) -> String {
-    let word = if name == FROM { "From" } else { "Until" };
-    match value.parse::<NaiveDate>() {
-        Ok(day) => format!("{word} {}", day.format("%-d %b %Y")),
-        Err(_) => format!("{word} {value}"),
-    }
+    let day = value.parse::<NaiveDate>().map_or_else(|_| value.to_owned(), |day| day.format("%-d %b %Y").to_string());
+    if name == FROM { t!(filters.from_day, day) } else { t!(filters.until_day, day) }
 }
 
 /// The two dates in a form of filters. They keep what was typed, also where it is ignored.
@@ -75,8 +73,8 @@ pub fn day_in_words(name: &str, value: &str) -> String {
 pub fn DayFields(days: DayRange) -> impl IntoView {
     let value = |day: Option<NaiveDate>| day.map(|day| day.to_string()).unwrap_or_default();
     view! {
-        <label class="filters-named">"From " <TextInput kind="date" name=FROM value=value(days.from) /></label>
-        <label class="filters-named">"Until " <TextInput kind="date" name=UNTIL value=value(days.until) /></label>
+        <label class="filters-named">{rich!(filters.from_field, input = <TextInput kind="date" name=FROM value=value(days.from) />)}</label>
+        <label class="filters-named">{rich!(filters.until_field, input = <TextInput kind="date" name=UNTIL value=value(days.until) />)}</label>
     }
 }
 
@@ -95,11 +93,11 @@ impl Period {
     /// What people call it.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::Today => "Today",
-            Self::ThisWeek => "This week",
-            Self::LastWeek => "Last week",
-            Self::LastMonth => "Last month",
-            Self::LastQuarter => "Last quarter",
+            Self::Today => t!(filters.today),
+            Self::ThisWeek => t!(filters.this_week),
+            Self::LastWeek => t!(filters.last_week),
+            Self::LastMonth => t!(filters.last_month),
+            Self::LastQuarter => t!(filters.last_quarter),
         }
     }
 
@@ -146,7 +144,7 @@ pub fn period_tabs(
 ) -> Vec<Tab> {
     let shown = shown.narrowing();
     let tab = |title: &str, days: DayRange| Tab::new(title, href(days), days == shown);
-    let all = tab("All time", DayRange::default());
+    let all = tab(t!(filters.all_time), DayRange::default());
     let named = periods.iter().filter_map(|period| Some(tab(period.title(), period.days(today)?)));
     std::iter::once(all).chain(named).collect()
 }

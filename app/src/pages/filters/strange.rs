@@ -1,6 +1,7 @@
 //! What an address asks for that means nothing.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::requests::visible::visible;
 use crate::kit::{Notice, Tone};
@@ -31,9 +32,9 @@ pub fn strange(said: &[String], href: String) -> Option<AnyView> {
     let said: Vec<_> = said.iter().map(|said| view! { <li>{format!("{}.", visible(said).0)}</li> }).collect();
     (!said.is_empty()).then(|| {
         view! {
-            <Notice tone=Tone::Danger title="Some filters are ignored">
+            <Notice tone=Tone::Danger title=t!(filters.ignored_title)>
                 <ul>{said}</ul>
-                <p><a class="link" href=href>"Remove them"</a></p>
+                <p><a class="link" href=href>{t!(filters.remove_ignored)}</a></p>
             </Notice>
         }
         .into_any()

@@ -96,8 +96,12 @@ pub fn environments(projects: &[ProjectView]) -> Vec<Choice> {
     let of = |project: &ProjectView| {
         let slug = project.slug.clone();
         let choice = move |environment: &governance::wire::directory::EnvironmentView| {
-            let frozen = if environment.freeze.is_some() { " (frozen)" } else { "" };
-            let label = format!("{slug} / {}{frozen}", environment.name);
+            let name = format!("{slug} / {}", environment.name);
+            let label = if environment.freeze.is_some() {
+                t!(new_request.frozen_environment, environment = name)
+            } else {
+                name
+            };
             Choice::new(environment.id.to_string(), label).group(slug.clone())
         };
         project.environments.iter().map(choice).collect::<Vec<_>>()

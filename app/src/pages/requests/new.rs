@@ -6,6 +6,7 @@ use governance::wire::directory::{ClusterView, ProjectView};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::{directory, requests};
+use words::view;
 
 use super::fields::{self, Fields};
 use crate::components::requests::foresee::Foresee;
@@ -23,15 +24,15 @@ const FORM: &str = "new-request";
 
 /// The fields with their labels, in the order of the form.
 const LABELS: [(&str, &str); 9] = [
-    ("action", "Action"),
-    ("target.environment", "Environment"),
-    ("target.project", "Project"),
-    ("target", "Target"),
-    ("target.cluster", "Cluster"),
-    ("reason", "Reason"),
-    ("payload.text", "Payload"),
-    ("payload.mediaType", "Media type"),
-    ("payload.before", "Before"),
+    ("action", t!(new_request.action_label)),
+    ("target.environment", t!(new_request.environment_label)),
+    ("target.project", t!(new_request.project_label)),
+    ("target", t!(new_request.target_label)),
+    ("target.cluster", t!(new_request.cluster_label)),
+    ("reason", t!(new_request.reason_label)),
+    ("payload.text", t!(new_request.payload_label)),
+    ("payload.mediaType", t!(new_request.media_type_label)),
+    ("payload.before", t!(new_request.before_label)),
 ];
 
 struct New {
@@ -82,8 +83,9 @@ pub fn NewRequestPage() -> impl IntoView {
 
 fn show(data: New) -> impl IntoView {
     let New { fields, form, projects, clusters, first, earlier, defines } = data;
-    let title = earlier.map_or_else(|| "New request".to_owned(), |number| format!("Resubmit #{number}"));
-    let mut breadcrumb = vec![Crumb::new("Approvals", "/approvals")];
+    let title =
+        earlier.map_or_else(|| t!(new_request.title).to_owned(), |number| t!(new_request.resubmit_title, number));
+    let mut breadcrumb = vec![Crumb::new(t!(inbox.title), "/approvals")];
     breadcrumb.extend(
         earlier.map(|number| Crumb::new(format!("#{number}"), format!("/approvals/{}", fields.resubmission_of))),
     );
@@ -98,7 +100,7 @@ fn show(data: New) -> impl IntoView {
             <PageHeader
                 title
                 breadcrumb
-                description="Request approval for a protected action."
+                description=t!(new_request.description)
             />
             <div class="split split-wide">
                 <Form action={form::action::<OpenRequest>()} id=FORM>
@@ -108,11 +110,11 @@ fn show(data: New) -> impl IntoView {
                     {what}
                     {change}
                     <FormFooter>
-                        <Button variant=Variant::Primary icon=Glyph::Plus>"Open request"</Button>
-                        <LinkButton href="/approvals" variant=Variant::Ghost>"Discard"</LinkButton>
+                        <Button variant=Variant::Primary icon=Glyph::Plus>{t!(new_request.submit)}</Button>
+                        <LinkButton href="/approvals" variant=Variant::Ghost>{t!(new_request.discard)}</LinkButton>
                     </FormFooter>
                 </Form>
-                <aside aria-label="Approvals required"><Foresee form=FORM action first /></aside>
+                <aside aria-label=t!(new_request.preview_title)><Foresee form=FORM action first /></aside>
             </div>
         </div>
     }
@@ -142,7 +144,7 @@ fn what_and_where(
     clusters: &[ClusterView],
     defines: bool,
 ) -> impl IntoView + use<> {
-    let more = if defines { "Request something else" } else { "What each action does" };
+    let more = if defines { t!(new_request.define_action_link) } else { t!(new_request.actions_link) };
     let (projects, environments) = (fields::projects(projects), fields::environments(projects));
     let clusters = fields::clusters(clusters);
     let [of_action, of_environment, of_project, of_cluster] =
@@ -151,30 +153,30 @@ fn what_and_where(
         || of_project.is_some()
         || of_cluster.is_some();
     view! {
-        <Card title="What and where">
+        <Card title=t!(new_request.target_title)>
             <div class="form">
                 <FormRow>
-                    <Field name="action" label="Action" required=true error=of_action>
-                        <Select choices=fields::actions() selected=fields.action blank="Choose an action" />
+                    <Field name="action" label=t!(new_request.action_label) required=true error=of_action>
+                        <Select choices=fields::actions() selected=fields.action blank=t!(new_request.choose_action) />
                         <p class="field-hint"><a class="link" href="/settings/actions">{more}</a></p>
                     </Field>
-                    <Field name="target.environment" label="Environment" error=of_environment
-                        hint="Most actions need one.">
-                        <Select choices=environments selected=fields.environment blank="No environment" />
+                    <Field name="target.environment" label=t!(new_request.environment_label) error=of_environment
+                        hint=t!(new_request.environment_hint)>
+                        <Select choices=environments selected=fields.environment blank=t!(new_request.no_environment) />
                     </Field>
                 </FormRow>
-                <Disclosure summary="Choose a project or cluster instead" open=elsewhere>
+                <Disclosure summary=t!(new_request.other_target_summary) open=elsewhere>
                     <FormRow>
-                        <Field name="target.project" label="Project" error=of_project>
-                            <Select choices=projects selected=fields.project blank="No project" />
+                        <Field name="target.project" label=t!(new_request.project_label) error=of_project>
+                            <Select choices=projects selected=fields.project blank=t!(new_request.no_project) />
                         </Field>
-                        <Field name="target.cluster" label="Cluster" error=of_cluster>
-                            <Select choices=clusters selected=fields.cluster blank="No cluster" />
+                        <Field name="target.cluster" label=t!(new_request.cluster_label) error=of_cluster>
+                            <Select choices=clusters selected=fields.cluster blank=t!(new_request.no_cluster) />
                         </Field>
                     </FormRow>
                 </Disclosure>
-                <Field name="reason" label="Reason" error=form.error("reason")
-                    hint="Why you need this now. Approvers read it first.">
+                <Field name="reason" label=t!(new_request.reason_label) error=form.error("reason")
+                    hint=t!(new_request.reason_hint)>
                     <TextArea rows=3 value=fields.reason />
                 </Field>
             </div>
@@ -189,18 +191,17 @@ fn change(fields: Fields, form: Filled) -> impl IntoView {
     let error = form.error("payload.text").or_else(|| form.error("payload"));
     let with_before = !fields.before.is_empty() || form.error("payload.before").is_some();
     view! {
-        <Card title="What will change" description="Approval covers exactly this content. Any change needs a new \
-            request.">
+        <Card title=t!(new_request.payload_title) description=t!(new_request.payload_description)>
             <div class="form">
-                <Field name="payload.text" label="Payload" error hint="Paste a manifest, command or parameters. Optional.">
+                <Field name="payload.text" label=t!(new_request.payload_label) error hint=t!(new_request.payload_hint)>
                     <TextArea rows=8 mono=true class="min-h-44" value=fields.text />
                 </Field>
-                <Field name="payload.mediaType" label="Media type" error=form.error("payload.mediaType")>
+                <Field name="payload.mediaType" label=t!(new_request.media_type_label) error=form.error("payload.mediaType")>
                     <TextInput value=media_type mono=true attr:list="media-types" />
                 </Field>
                 <datalist id="media-types">{offered}</datalist>
-                <Disclosure summary="Current version" open=with_before>
-                    <Field name="payload.before" label="Before" error=form.error("payload.before") hint="Optional. Approvers see what changes.">
+                <Disclosure summary=t!(new_request.before_summary) open=with_before>
+                    <Field name="payload.before" label=t!(new_request.before_label) error=form.error("payload.before") hint=t!(new_request.before_hint)>
                         <TextArea rows=6 mono=true class="min-h-32" value=fields.before />
                     </Field>
                 </Disclosure>

@@ -13,6 +13,6 @@ use crate::{Refused, form};
 #[server(endpoint = "break-glass/finish-follow-up")]
 pub async fn finish_follow_up(follow_up: FollowUpId) -> Result<(), Refused> {
     let session = service::break_glass::finish_follow_up(&system()?, &caller().await?, follow_up).await?;
-    form::done(&super::page_of(session.id), "The follow-up is done.");
+    form::done(&super::page_of(session.id), t!(break_glass_session.follow_up_finished));
     Ok(())
 }

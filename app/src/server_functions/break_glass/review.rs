@@ -29,7 +29,7 @@ pub async fn review_session(
         "yes" => true,
         "no" => false,
         _ => {
-            errors.add("justified", "say whether it was");
+            errors.add("justified", t!(break_glass_session.justified_missing));
             false
         }
     };
@@ -43,7 +43,7 @@ pub async fn review_session(
         }
         rows.push(row);
         let due = due.parse().unwrap_or_else(|_| {
-            errors.add(format!("due-{row}"), "choose a day");
+            errors.add(format!("due-{row}"), t!(break_glass_session.day_missing));
             NaiveDate::MAX
         });
         follow_ups.push(FollowUpBody { what, owner, due });
@@ -63,7 +63,7 @@ pub async fn review_session(
     }
     let reviewed = service::break_glass::review(&system, &caller, session, &body).await;
     reviewed.map_err(|error| beside_rows(error, &rows))?;
-    form::done(&super::page_of(session), "Review submitted.");
+    form::done(&super::page_of(session), t!(break_glass_session.review_submitted));
     Ok(())
 }
 

@@ -25,6 +25,6 @@ pub async fn revoke_session(
     }
     let body = RevokeBody { reason };
     service::break_glass::revoke(&system, &caller, session, &body).await?;
-    form::done(&super::page_of(session), "Session ended. Policies and freezes apply again.");
+    form::done(&super::page_of(session), t!(break_glass_session.ended));
     Ok(())
 }

@@ -46,6 +46,6 @@ pub async fn set_limits(
         require_step_up: Some(require_step_up == "true"),
     };
     service::break_glass::set_limits(&system()?, &caller().await?, &body).await?;
-    form::done("/settings/organization", "Break-glass limits saved.");
+    form::done("/settings/organization", t!(break_glass_limits.saved));
     Ok(())
 }

@@ -48,10 +48,10 @@ pub async fn start_session(
     let started = service::break_glass::start(&system()?, &caller, &body, key.as_ref()).await;
     match started.map_err(beside_fields)? {
         Started::Active { session } => {
-            form::done(&super::page_of(session.id), "Break-glass is active. Everything you do is logged.");
+            form::done(&super::page_of(session.id), t!(break_glass_start.started));
         }
         Started::Pending { request, number } => {
-            let notice = format!("You opened #{number}.\nThe session starts once it's approved.");
+            let notice = t!(break_glass_start.requested, number);
             form::done(&format!("/approvals/{request}"), &notice);
         }
     }

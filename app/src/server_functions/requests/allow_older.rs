@@ -20,6 +20,6 @@ pub async fn allow_older_request(request: RequestId) -> Result<(), Refused> {
     if seen.execution.is_some_and(|execution| execution.can_resume) {
         service::requests::resume(&system, &caller, request).await?;
     }
-    form::done(&super::page_of(request), &format!("#{} can run now.", seen.number));
+    form::done(&super::page_of(request), &t!(request_run.older_allowed, number = seen.number));
     Ok(())
 }

@@ -15,6 +15,6 @@ pub async fn cancel_request(request: RequestId, #[server(default)] comment: Stri
     use crate::session::{caller, system};
 
     let seen = service::requests::cancel(&system()?, &caller().await?, request, &comment).await?;
-    form::done(&super::page_of(request), &format!("Request #{} is cancelled.", seen.number));
+    form::done(&super::page_of(request), &t!(request.cancelled, number = seen.number));
     Ok(())
 }

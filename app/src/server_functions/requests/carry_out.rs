@@ -19,6 +19,6 @@ pub async fn carry_out(request: RequestId) -> Result<(), Refused> {
     let (system, caller) = (system()?, caller().await?);
     let seen = service::requests::show(&system, &caller, request).await?;
     service::requests::claim(&system, &caller, request, ClaimBody::of(seen.payload.digest), None).await?;
-    form::done(&super::page_of(request), &format!("Countersign has run #{}.", seen.number));
+    form::done(&super::page_of(request), &t!(request_run.ran_notice, number = seen.number));
     Ok(())
 }

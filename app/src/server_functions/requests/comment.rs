@@ -21,6 +21,6 @@ pub async fn comment_on_request(
 
     let key = Idempotency::of_form(&once, &format!("comments on {request}"), &comment)?;
     service::requests::comment(&system()?, &caller().await?, request, &comment, key.as_ref()).await?;
-    form::done(&super::page_of(request), "Comment added.");
+    form::done(&super::page_of(request), t!(request.comment_added));
     Ok(())
 }

@@ -23,7 +23,11 @@ pub async fn finish_run(
 
     let body = ResultBody { claim_id: claim, status, detail };
     let seen = service::requests::report(&system()?, &caller().await?, request, body).await?;
-    let went = if status == ResultStatus::Succeeded { "succeeded" } else { "failed" };
-    form::done(&super::page_of(request), &format!("You reported that #{} {went}.", seen.number));
+    let notice = if status == ResultStatus::Succeeded {
+        t!(request_run.success_reported, number = seen.number)
+    } else {
+        t!(request_run.failure_reported, number = seen.number)
+    };
+    form::done(&super::page_of(request), &notice);
     Ok(())
 }

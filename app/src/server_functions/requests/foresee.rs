@@ -109,9 +109,9 @@ pub async fn foreseen(
     policies.sort_by_key(|policy| policy.observed);
     let by_itself = action.parse::<Action>().is_ok_and(|action| action.executor() == Executor::Countersign);
     let runs = match preview.executor {
-        _ if by_itself => "Countersign runs it as soon as it's approved.".to_owned(),
-        Some(executor) => format!("The executor of {} runs it.", executor.of),
-        None => "You run it yourself. Once it's approved, start it on the request's page.".to_owned(),
+        _ if by_itself => t!(new_request.countersign_runs_it).to_owned(),
+        Some(executor) => t!(new_request.executor_runs_it, owner = executor.of),
+        None => t!(new_request.you_run_it).to_owned(),
     };
     let unmatched = |finding: Finding| {
         let why = finding.because.into_iter().find(|reason| !reason.holds)?;

@@ -17,6 +17,6 @@ pub async fn nudge_request(request: RequestId) -> Result<(), Refused> {
 
     let seen = service::requests::nudge(&system()?, &caller().await?, request).await?;
     let whom = seen.nudge.and_then(|nudge| nudge.whom).unwrap_or_default();
-    form::done(&super::page_of(request), &format!("You nudged {whom} about #{}.", seen.number));
+    form::done(&super::page_of(request), &t!(request.nudged, people = whom, number = seen.number));
     Ok(())
 }

@@ -49,7 +49,7 @@ pub async fn open_request(
         return Err(Refused::new(422, ""));
     }
     if action.is_empty() {
-        return Err(Refused::invalid().field("action", "Choose an action."));
+        return Err(Refused::invalid().field("action", t!(new_request.action_missing)));
     }
     let body = OpenBody {
         action,
@@ -64,13 +64,13 @@ pub async fn open_request(
     let opened = opened.map_err(|error| beside_text(error.into()))?.request;
     let number = opened.number;
     let freely = match &opened.bypass {
-        Some(bypass) => format!("#{number} needed no approval: your break-glass session {}", bypass.sentence()),
-        None => format!("#{number} needed no approval: no policy applies"),
+        Some(bypass) => t!(new_request.opened_in_session, number, skipped = bypass.sentence()),
+        None => t!(new_request.opened_without_policy, number),
     };
     let notice = match opened.state {
-        StateName::Pending => format!("You opened #{number}.\nIt is waiting for approval."),
-        StateName::Succeeded => format!("{freely}. Countersign has run it."),
-        StateName::Failed => format!("{freely}. Running it failed."),
+        StateName::Pending => t!(new_request.opened, number),
+        StateName::Succeeded => t!(new_request.opened_and_run, no_approval = freely),
+        StateName::Failed => t!(new_request.opened_and_failed, no_approval = freely),
         _ => format!("{freely}."),
     };
     form::done(&super::page_of(opened.id), &notice);
@@ -108,9 +108,7 @@ fn payload(
     if text.trim().is_empty() {
         return match before.trim().is_empty() {
             true => Ok(None),
-            false => {
-                Err(Refused::invalid().field("payload.text", "Add what will change, or remove the current version."))
-            }
+            false => Err(Refused::invalid().field("payload.text", t!(new_request.payload_missing))),
         };
     }
     if media_type != "application/json" {
@@ -121,9 +119,9 @@ fn payload(
     let read = |field: &str, text: &str| {
         text.parse::<ExactJson>().map_err(|error| {
             let says = match error {
-                JsonError::Twice(key) => format!("The key {key} appears twice. Keep one of them."),
-                JsonError::Deep => "This JSON is nested too deeply.".to_owned(),
-                JsonError::Syntax(error) => format!("Is not JSON: {error}."),
+                JsonError::Twice(key) => t!(new_request.json_duplicate_key, key),
+                JsonError::Deep => t!(new_request.json_too_deep).to_owned(),
+                JsonError::Syntax(error) => t!(new_request.json_invalid, error),
             };
             Refused::invalid().field(field, says)
         })

@@ -44,7 +44,7 @@ pub(super) async fn overtaken(
     let Some(says) = says(&seen, mine, &detail.timeline, system.now()) else {
         return Overtaken::Refused(error.into());
     };
-    let kept = if comment.trim().is_empty() { "" } else { " What you typed is kept: you can add it as a comment." };
+    let kept = if comment.trim().is_empty() { "" } else { t!(decision.comment_kept) };
     Overtaken::Refused(Refused { message: format!("{says}{kept}"), ..error.into() })
 }
 
@@ -52,19 +52,26 @@ pub(super) async fn overtaken(
 fn says(seen: &RequestView, mine: Option<&ReviewView>, timeline: &[EventView], now: Timestamp) -> Option<String> {
     let ago = |at: Timestamp| relative(at.with_timezone(&Utc), now);
     if let Some(mine) = mine {
-        let did = if mine.verdict == Verdict::Approve { "approved" } else { "rejected" };
-        return Some(format!("You already {did} this request, {}.", ago(mine.at)));
+        let when = ago(mine.at);
+        return Some(match mine.verdict {
+            Verdict::Approve => t!(decision.already_approved, when),
+            Verdict::Reject => t!(decision.already_rejected, when),
+        });
     }
     let last = |kind: EventKind| timeline.iter().rev().find(|event| event.kind == Some(kind));
     let name = |event: &EventView| event.actor.as_ref().map_or("Countersign", |actor| &actor.name).to_owned();
-    let by = |kind: EventKind, did: &str| last(kind).map(|event| format!("{} {did} {}.", name(event), ago(event.at)));
+    let by = |kind: EventKind| last(kind).map(|event| (name(event), ago(event.at)));
     match seen.state {
         StateName::Pending => None,
-        StateName::Rejected => by(EventKind::RequestReviewed, "rejected this request"),
-        StateName::Cancelled => by(EventKind::RequestCancelled, "cancelled this request"),
-        StateName::Expired => Some(format!("This request expired {}.", ago(seen.since))),
+        StateName::Rejected => {
+            by(EventKind::RequestReviewed).map(|(name, when)| t!(decision.late_rejected, name, when))
+        }
+        StateName::Cancelled => {
+            by(EventKind::RequestCancelled).map(|(name, when)| t!(decision.late_cancelled, name, when))
+        }
+        StateName::Expired => Some(t!(decision.late_expired, when = ago(seen.since))),
         StateName::Approved | StateName::Executing | StateName::Succeeded | StateName::Failed => {
-            by(EventKind::RequestReviewed, "gave the last approval that this request needed")
+            by(EventKind::RequestReviewed).map(|(name, when)| t!(decision.late_approved, name, when))
         }
     }
 }

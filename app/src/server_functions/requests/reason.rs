@@ -17,7 +17,7 @@ pub fn all_typed(reason: &str, comment: &str) -> String {
 /// 422 where nothing was typed. Programs can reject without a reason, people who use the pages can't.
 pub(super) fn reason_of(reason: &str, comment: &str) -> Result<String, Refused> {
     let typed = all_typed(reason, comment);
-    if typed.is_empty() { Err(Refused::invalid().field("reason", "Add a reason.")) } else { Ok(typed) }
+    if typed.is_empty() { Err(Refused::invalid().field("reason", t!(decision.reason_missing))) } else { Ok(typed) }
 }
 
 /// The decision that a form sends, and what is said with it.
@@ -28,9 +28,7 @@ pub(super) fn decision(choice: ReviewChoice, reason: &str, comment: String) -> R
     match choice {
         ReviewChoice::Approve if reason.trim().is_empty() => Ok((Verdict::Approve, comment)),
         // Without a script, the reason is out of sight by now.
-        ReviewChoice::Approve => {
-            Err(Refused::new(422, "You began to write why you reject this. Check your comment before you approve."))
-        }
+        ReviewChoice::Approve => Err(Refused::new(422, t!(decision.reason_left_over))),
         ReviewChoice::Reject => Ok((Verdict::Reject, reason_of(reason, &comment)?)),
         ReviewChoice::Changes | ReviewChoice::Back => Err(Refused::new(422, "")),
     }

@@ -16,6 +16,6 @@ pub async fn reevaluate_request(request: RequestId) -> Result<(), Refused> {
     use crate::session::{caller, system};
 
     service::requests::reevaluate(&system()?, &caller().await?, request).await?;
-    form::done(&super::page_of(request), "Re-evaluated. The request uses the current versions of its policies.");
+    form::done(&super::page_of(request), t!(request.reevaluated));
     Ok(())
 }

@@ -15,6 +15,6 @@ pub async fn resume_execution(request: RequestId) -> Result<(), Refused> {
     use crate::session::{caller, system};
 
     let seen = service::requests::resume(&system()?, &caller().await?, request).await?;
-    form::done(&super::page_of(request), &format!("Sending #{} to its executor again.", seen.number));
+    form::done(&super::page_of(request), &t!(request_run.resending_notice, number = seen.number));
     Ok(())
 }

@@ -15,6 +15,6 @@ pub async fn retract_approval(request: RequestId) -> Result<(), Refused> {
     use crate::session::{caller, system};
 
     let seen = service::requests::retract(&system()?, &caller().await?, request).await?;
-    form::done(&super::page_of(request), &format!("You took back your approval of #{}.", seen.number));
+    form::done(&super::page_of(request), &t!(decision.retracted, number = seen.number));
     Ok(())
 }

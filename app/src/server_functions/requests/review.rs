@@ -52,7 +52,6 @@ pub async fn review_request(
     use crate::form;
     use crate::session::{Given, caller, confirmed, system};
     use governance::StateName;
-    use governance::policy::quorum::count_of;
     use governance::request::Verdict;
     use governance::wire::requests::ReviewBody;
     use service::Idempotency;
@@ -62,7 +61,7 @@ pub async fn review_request(
         let reason = reason_of(&reason, &comment)?;
         let key = Idempotency::of_form(&once, &format!("changes to {request}"), &reason)?;
         let seen = service::requests::request_changes(&system, &caller, request, &reason, key.as_ref()).await?;
-        let notice = format!("You requested changes to #{}.\nIt stays open, and you can still decide.", seen.number);
+        let notice = t!(decision.changes_requested, number = seen.number);
         form::done(&beside(request, &list), &notice);
         return Ok(());
     }
@@ -80,18 +79,18 @@ pub async fn review_request(
         },
     };
     let mine = seen.reviews.iter().find(|review| review.by.id == caller.member.0);
-    let whom = mine.and_then(|mine| mine.on_behalf_of.as_ref()).map(|of| format!(" for {}", of.name));
+    let whom = mine.and_then(|mine| mine.on_behalf_of.as_ref()).map(|of| t!(decision.on_behalf_of, name = of.name));
     let number = format!("{}{}", seen.number, whom.unwrap_or_default());
     let notice = match (verdict, seen.state) {
-        (Verdict::Reject, _) => format!("You rejected #{number}. It is closed."),
+        (Verdict::Reject, _) => t!(decision.rejected, number),
         (Verdict::Approve, StateName::Pending) => {
             let left = Standing::of(&seen).map_or(1, |standing| standing.total - standing.done);
-            format!("You approved #{number}.\n{} needed.", count_of(left as usize, "more approval"))
+            t!(decision.approved_more_needed, number, count = left)
         }
         (Verdict::Approve, StateName::Succeeded) => {
-            format!("You approved #{number}. It was the last approval needed, and Countersign has run it.")
+            t!(decision.approved_and_run, number)
         }
-        (Verdict::Approve, _) => format!("You approved #{number}. It was the last approval needed."),
+        (Verdict::Approve, _) => t!(decision.approved_last, number),
     };
     match needing(&system, &caller, next).await {
         Some(next) => form::done_and_on(&beside(next, &list), &notice, super::page_of(request)),

@@ -23,6 +23,6 @@ pub async fn start_run(request: RequestId) -> Result<(), Refused> {
         Ok(_) | Err(Error::Refused(Refusal::AlreadyClaimed)) => {}
         Err(error) => return Err(error.into()),
     }
-    form::done(&super::page_of(request), &format!("#{} has started.\nReport here how it went.", seen.number));
+    form::done(&super::page_of(request), &t!(request_run.started_notice, number = seen.number));
     Ok(())
 }

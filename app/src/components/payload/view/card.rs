@@ -2,6 +2,7 @@
 
 use governance::payload::Digest;
 use leptos::prelude::*;
+use words::view;
 
 use super::super::reading::View;
 use super::super::shown::{Body, Shown};
@@ -26,30 +27,30 @@ pub fn PayloadCard(
 ) -> impl IntoView {
     let Some(shown) = shown else {
         let kept = !removed.is_empty();
-        let says = given(removed).unwrap_or_else(|| "Only the action and its target.".to_owned());
+        let says = given(removed).unwrap_or_else(|| t!(payload.no_payload).to_owned());
         return view! {
-            <Card title="What will change" id="payload">
+            <Card title=t!(payload.title) id="payload">
                 <p class="text-muted">{says}</p>
-                {kept.then(|| view! { <p class="min-w-0 break-all">"Digest " <Code>{digest.to_string()}</Code></p> })}
+                {kept.then(|| view! { <p class="min-w-0 break-all">{rich!(payload.digest, digest = <Code>{digest.to_string()}</Code>)}</p> })}
             </Card>
         }
         .into_any();
     };
     let before = shown.before.then(|| {
-        view! { <a class="link" href=format!("{download}?side=before")>"Download current version"</a> }
+        view! { <a class="link" href=format!("{download}?side=before")>{t!(payload.download_before)}</a> }
     });
     let footer = view! {
         <div class="reader-footer">
-            <a class="link" href=download>"Download payload"</a>
+            <a class="link" href=download>{t!(payload.download)}</a>
             {before}
-            <span class="reader-digest">"Digest " <Code>{digest.to_string()}</Code></span>
+            <span class="reader-digest">{rich!(payload.digest, digest = <Code>{digest.to_string()}</Code>)}</span>
         </div>
     };
     let format = format_of(&shown.media_type).to_owned();
     let badge = view! { <Badge>{format}</Badge> };
     view! {
-        <Card title="What will change" id="payload" flush=true actions=badge.into_any() footer=footer.into_any()>
-            <Reader shown label="What will change" />
+        <Card title=t!(payload.title) id="payload" flush=true actions=badge.into_any() footer=footer.into_any()>
+            <Reader shown label=t!(payload.title) />
         </Card>
     }
     .into_any()
@@ -58,11 +59,11 @@ pub fn PayloadCard(
 /// What people call a media type. One without a common name stands for itself.
 fn format_of(media_type: &str) -> &str {
     match media_type {
-        "application/yaml" => "YAML",
-        "application/json" => "JSON",
-        "text/plain" => "Text",
-        "text/x-diff" => "Diff",
-        "text/x-shellscript" => "Shell script",
+        "application/yaml" => t!(payload.format_yaml),
+        "application/json" => t!(payload.format_json),
+        "text/plain" => t!(payload.format_text),
+        "text/x-diff" => t!(payload.format_diff),
+        "text/x-shellscript" => t!(payload.format_shell),
         other => other,
     }
 }
@@ -85,9 +86,9 @@ pub fn Reader(
     let body = match shown.body {
         Body::Same { layout } => {
             let (title, text) = match (layout, shown.line_ends) {
-                (_, Some(_)) => ("Only line endings change", "Every line has the same text as before."),
-                (true, None) => ("Nothing changes", "Only the layout or the order of keys is different."),
-                (false, None) => ("Nothing changes", "The payload matches the current version."),
+                (_, Some(_)) => (t!(payload.only_line_endings_title), t!(payload.only_line_endings_text)),
+                (true, None) => (t!(payload.no_change_title), t!(payload.only_layout_text)),
+                (false, None) => (t!(payload.no_change_title), t!(payload.no_change_text)),
             };
             view! { <EmptyState icon=Glyph::FileText title text /> }.into_any()
         }
@@ -102,7 +103,7 @@ pub fn Reader(
     };
     view! {
         {notes}
-        {(!tabs.is_empty()).then(|| view! { <Tabs label="How the payload is shown" tabs /> })}
+        {(!tabs.is_empty()).then(|| view! { <Tabs label=t!(payload.views_label) tabs /> })}
         {tools}
         {body}
         {links}

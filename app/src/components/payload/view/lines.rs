@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use super::super::reading::Reading;
 use super::super::shown::Line;
-use super::{counted, drawn, number};
+use super::{drawn, line_count, number};
 
 /// The deepest fold within folds; deeper lines stand flat.
 const LEVELS_MOST: usize = 24;
@@ -37,7 +37,7 @@ fn within(lines: &[Line], range: Range<usize>, level: usize, reading: &Reading) 
         let looked_for = lines[at..end].iter().any(|line| line.looked_for);
         // Were the one that holds everything folded, there would be nothing to read.
         let open = !reading.folded || looked_for || (level == 0 && end + 1 >= lines.len() && at == 0);
-        let folded = counted(end - at - 1, "line");
+        let folded = line_count(end - at - 1);
         let body = within(lines, at + 1..end, level + 1, reading);
         views.push(
             // The link of its number stands beside what folds: neither may hold the other.

@@ -31,9 +31,9 @@ fn number(id: Option<String>, number: Option<usize>) -> Option<impl IntoView> {
     Some(view! { <a id=id href=href tabindex="-1">{number}</a> })
 }
 
-/// "1 line", "2 lines".
-fn counted(count: usize, one: &str) -> String {
-    if count == 1 { format!("1 {one}") } else { format!("{} {one}s", thousands(count)) }
+/// "1 line", "2,000 lines".
+fn line_count(count: usize) -> String {
+    t!(payload.folded_lines, count, number = thousands(count))
 }
 
 /// "1,234,567".
@@ -56,7 +56,7 @@ mod tests {
     #[test]
     fn large_numbers_are_read_in_threes() {
         assert_eq!([0, 999, 1_000, 1_234_567].map(thousands), ["0", "999", "1,000", "1,234,567"]);
-        assert_eq!(counted(1, "line"), "1 line");
-        assert_eq!(counted(2_000, "line"), "2,000 lines");
+        assert_eq!(line_count(1), "1 line");
+        assert_eq!(line_count(2_000), "2,000 lines");
     }
 }

@@ -1,6 +1,7 @@
 //! What the reader of a payload should know before the text.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::super::reading::Reading;
 use super::super::shown::Shown;
@@ -11,14 +12,14 @@ pub fn notes(shown: &Shown) -> impl IntoView + use<> {
     let uncompared = shown.uncompared.then(|| {
         view! {
             <div class="px-4 py-3">
-                <Notice tone=Tone::Warn title="Too many lines to compare">
-                    "This is the whole new version. Download both versions to compare them."
+                <Notice tone=Tone::Warn title=t!(payload.too_long_title)>
+                    {t!(payload.too_long_text)}
                 </Notice>
             </div>
         }
     });
     let line_ends = shown.line_ends.map(|(old, new)| {
-        view! { <p class="reader-note"><Icon glyph=Glyph::Info /> {format!("Line endings changed from {old} to {new}.")}</p> }
+        view! { <p class="reader-note"><Icon glyph=Glyph::Info /> {t!(payload.line_endings_changed, old, new)}</p> }
     });
     view! {
         {hidden(shown.hidden)}
@@ -29,12 +30,11 @@ pub fn notes(shown: &Shown) -> impl IntoView + use<> {
 }
 
 fn hidden(count: usize) -> Option<impl IntoView> {
-    let characters = if count == 1 { "1 character".to_owned() } else { format!("{count} characters") };
     (count > 0).then(|| {
         view! {
             <div class="px-4 py-3">
-                <Notice tone=Tone::Warn title=format!("{characters} would be invisible")>
-                    "They can hide text or change its order. They are shown as codes, such as ⟨U+202E⟩."
+                <Notice tone=Tone::Warn title=t!(payload.invisible_title, count)>
+                    {t!(payload.invisible_text)}
                 </Notice>
             </div>
         }
@@ -44,9 +44,9 @@ fn hidden(count: usize) -> Option<impl IntoView> {
 /// That there are secrets, and the way to see them or to hide them again.
 fn secrets(reading: &Reading) -> impl IntoView + use<> {
     let (says, does) = if reading.secrets {
-        ("Secrets are visible.", "Hide secrets")
+        (t!(payload.secrets_visible), t!(payload.hide_secrets))
     } else {
-        ("Secrets are hidden.", "Show secrets")
+        (t!(payload.secrets_hidden), t!(payload.show_secrets))
     };
     let mut other = reading.clone();
     other.secrets = !reading.secrets;

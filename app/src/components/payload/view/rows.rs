@@ -1,9 +1,10 @@
 //! What differs: in one column, or before beside after.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::super::shown::{Cell, Drawn, Stretch};
-use super::{counted, drawn, number};
+use super::{drawn, number, thousands};
 use crate::kit::{classes, given};
 
 /// Rows in one column, or with `split` in two.
@@ -17,7 +18,7 @@ pub fn Rows(stretches: Vec<Stretch>, split: bool) -> impl IntoView {
         if !folded {
             return table;
         }
-        let says = format!("{} unchanged", counted(count, "line"));
+        let says = t!(payload.unchanged_lines, count, number = thousands(count));
         view! { <details class="diff-folded" open=open><summary>{says}</summary>{table}</details> }.into_any()
     });
     let views: Vec<_> = views.collect();
@@ -31,11 +32,13 @@ fn unified(rows: Vec<Drawn>) -> AnyView {
     for row in rows {
         match row {
             Drawn::Changed(old, new) => {
-                views.extend(old.map(|cell| one("diff-removed", Some(cell), None, "-", "Removed: ")));
+                views.extend(old.map(|cell| one("diff-removed", Some(cell), None, "-", t!(payload.removed_label))));
                 added.extend(new);
             }
             row => {
-                views.extend(added.drain(..).map(|cell| one("diff-added", None, Some(cell), "+", "Added: ")));
+                views.extend(
+                    added.drain(..).map(|cell| one("diff-added", None, Some(cell), "+", t!(payload.added_label))),
+                );
                 views.push(match row {
                     Drawn::Same(old, new) => one("", Some(old), Some(new), " ", ""),
                     Drawn::Note(cell) => note(4, cell),
@@ -45,7 +48,7 @@ fn unified(rows: Vec<Drawn>) -> AnyView {
             }
         }
     }
-    views.extend(added.drain(..).map(|cell| one("diff-added", None, Some(cell), "+", "Added: ")));
+    views.extend(added.drain(..).map(|cell| one("diff-added", None, Some(cell), "+", t!(payload.added_label))));
     view! { <table>{columns(&["diff-col", "diff-col", "diff-col-sign", ""])}<tbody>{views}</tbody></table> }.into_any()
 }
 
@@ -88,7 +91,7 @@ fn sides(rows: Vec<Drawn>, head: bool) -> AnyView {
         })
         .collect();
     let head = head.then(|| {
-        view! { <thead class="sr-only"><tr><th scope="col" colspan="2">"Before"</th><th scope="col" colspan="2">"After"</th></tr></thead> }
+        view! { <thead class="sr-only"><tr><th scope="col" colspan="2">{t!(payload.before_column)}</th><th scope="col" colspan="2">{t!(payload.after_column)}</th></tr></thead> }
     });
     view! { <table class="diff-sides">{columns(&["diff-col", "", "diff-col", ""])}{head}<tbody>{views}</tbody></table> }
         .into_any()
@@ -116,10 +119,10 @@ fn note(columns: usize, cell: Cell) -> AnyView {
 }
 
 fn gap(columns: usize, count: usize, href: String) -> AnyView {
-    let says = format!("{} unchanged", counted(count, "line"));
+    let says = t!(payload.unchanged_lines, count, number = thousands(count));
     view! {
         <tr class="diff-gap">
-            <td colspan=columns.to_string()>{says} " " <a class="link" href=href>"Show all lines"</a></td>
+            <td colspan=columns.to_string()>{says} " " <a class="link" href=href>{t!(payload.show_all_lines)}</a></td>
         </tr>
     }
     .into_any()

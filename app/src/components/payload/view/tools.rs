@@ -1,6 +1,7 @@
 //! The ways through a text that is not on one screen: to a line, to another part, folded or not.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::super::shown::{Body, Shown};
 use super::thousands;
@@ -23,25 +24,29 @@ pub fn tools(shown: &Shown) -> impl IntoView + use<> {
     let mut other = reading.clone();
     let fold = (folds && long).then(|| {
         other.folded = !other.folded;
-        toggle(other.href(), if reading.folded { "Unfold all" } else { "Fold all" })
+        toggle(other.href(), if reading.folded { t!(payload.unfold_all) } else { t!(payload.fold_all) })
     });
     let mut fewer = reading.clone();
     (fewer.all, fewer.part, fewer.line) = (false, 0, None);
-    let context = reading.all.then(|| toggle(fewer.href(), "Only changes"));
+    let context = reading.all.then(|| toggle(fewer.href(), t!(payload.only_changes)));
     let settings: Vec<_> = reading
         .settings()
         .into_iter()
         .map(|(key, value)| view! { <input type="hidden" name=key value=value /> })
         .collect();
     let two_texts = shown.before && matches!(shown.body, Body::Rows(_));
-    let (label, example) = if two_texts { ("Line: A12 after, B12 before", "A12") } else { ("Line", "Line") };
+    let (label, example) = if two_texts {
+        (t!(payload.line_label_in_diff), "A12")
+    } else {
+        (t!(payload.line_label), t!(payload.line_placeholder))
+    };
     let find = long.then(|| {
         let key = reading.key("line");
         view! {
             <form method="get" action=format!("{}#{}", reading.page(), reading.card()) class="reader-find">
                 {settings}
                 <TextInput name=key.clone() id=format!("{key}-sought") label placeholder=example autocomplete="off" mono=true />
-                <Button size=Size::Small>"Go to line"</Button>
+                <Button size=Size::Small>{t!(payload.go_to_line)}</Button>
             </form>
         }
     });
@@ -52,29 +57,30 @@ pub fn tools(shown: &Shown) -> impl IntoView + use<> {
 /// Below the text, where there is more of it.
 pub fn part_links(shown: &Shown) -> impl IntoView + use<> {
     let (reading, part, parts, (first, last, all)) = (shown.reading.clone(), shown.part, shown.parts, shown.lines);
-    let what = if matches!(shown.body, Body::Rows(_)) { "Rows" } else { "Lines" };
-    let says = format!(
-        "{what} {} to {} of {}, part {} of {}",
-        thousands(first),
-        thousands(last),
-        thousands(all),
-        thousands(part),
-        thousands(parts)
+    let what = if matches!(shown.body, Body::Rows(_)) { t!(payload.rows) } else { t!(payload.lines) };
+    let says = t!(
+        payload.part_summary,
+        unit = what,
+        first = thousands(first),
+        last = thousands(last),
+        total = thousands(all),
+        part = thousands(part),
+        parts = thousands(parts)
     );
     let to = |part: usize| reading.part(part).href();
     let back = (part > 1).then(|| {
         view! {
-            <LinkButton href=to(1) size=Size::Small>"First"</LinkButton>
-            <LinkButton href=to(part - 1) size=Size::Small icon=Glyph::ChevronLeft>"Previous part"</LinkButton>
+            <LinkButton href=to(1) size=Size::Small>{t!(payload.first_part)}</LinkButton>
+            <LinkButton href=to(part - 1) size=Size::Small icon=Glyph::ChevronLeft>{t!(payload.previous_part)}</LinkButton>
         }
     });
     let on = (part < parts).then(|| {
         view! {
-            <LinkButton href=to(part + 1) size=Size::Small>"Next part" <Icon glyph=Glyph::ChevronRight /></LinkButton>
-            <LinkButton href=to(parts) size=Size::Small>"Last"</LinkButton>
+            <LinkButton href=to(part + 1) size=Size::Small>{t!(payload.next_part)} <Icon glyph=Glyph::ChevronRight /></LinkButton>
+            <LinkButton href=to(parts) size=Size::Small>{t!(payload.last_part)}</LinkButton>
         }
     });
     (parts > 1).then(|| {
-        view! { <nav class="pagination reader-parts" aria-label="Parts of the payload"><p>{says}</p><div class="actions">{back} {on}</div></nav> }
+        view! { <nav class="pagination reader-parts" aria-label=t!(payload.parts_label)><p>{says}</p><div class="actions">{back} {on}</div></nav> }
     })
 }

@@ -3,6 +3,8 @@
 //!
 //! Countersign wrote their name and address into events, and those are replaced. What people wrote themselves stays as it
 //! is, unless the person's own reasons and comments are to go, too.
+//!
+//! The words here must match those in stored events, so they stay in the code.
 
 use crate::ids::MemberId;
 use crate::names::same;

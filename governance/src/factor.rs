@@ -29,8 +29,8 @@ impl Factor {
     /// What it is called in a person's list: "passkey", "authenticator app".
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Passkey => "passkey",
-            Self::Code => "authenticator app",
+            Self::Passkey => t!(people.passkey),
+            Self::Code => t!(people.authenticator_app),
         }
     }
 }

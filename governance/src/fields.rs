@@ -48,11 +48,11 @@ impl FieldErrors {
 pub fn required_line(errors: &mut FieldErrors, field: &str, text: &str, max: usize) -> String {
     let text = text.trim();
     if text.is_empty() {
-        errors.add(field, "is required");
+        errors.add(field, t!(fields.required));
     } else if text.chars().count() > max {
-        errors.add(field, format!("must be at most {max} characters"));
+        errors.add(field, t!(fields.too_long, max));
     } else if text.chars().any(char::is_control) {
-        errors.add(field, "must be a single line without control characters");
+        errors.add(field, t!(fields.not_one_line));
     }
     text.to_owned()
 }
@@ -62,9 +62,9 @@ pub fn required_line(errors: &mut FieldErrors, field: &str, text: &str, max: usi
 pub fn optional_text(errors: &mut FieldErrors, field: &str, text: &str, max: usize) -> String {
     let text = text.trim();
     if text.chars().count() > max {
-        errors.add(field, format!("must be at most {max} characters"));
+        errors.add(field, t!(fields.too_long, max));
     } else if text.contains('\0') {
-        errors.add(field, "must not contain the character NUL");
+        errors.add(field, t!(fields.has_nul));
     }
     text.to_owned()
 }
@@ -76,12 +76,9 @@ pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_' | '.');
     let starts_well = text.starts_with(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
     if text.is_empty() {
-        errors.add(field, "is required");
+        errors.add(field, t!(fields.required));
     } else if text.len() > 63 || !starts_well || !text.chars().all(allowed) {
-        errors.add(
-            field,
-            "must be at most 63 lower-case letters, digits, '-', '_' or '.', and start with a letter or a digit",
-        );
+        errors.add(field, t!(fields.slug_invalid));
     }
     text.to_owned()
 }
@@ -90,7 +87,7 @@ pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
 pub fn check_hours(errors: &mut FieldErrors, field: &str, hours: Option<u32>) -> u32 {
     let hours = hours.unwrap_or(24);
     if hours > 168 {
-        errors.add(field, "must be from 0 to 168");
+        errors.add(field, t!(fields.hours_out_of_range));
     }
     hours
 }

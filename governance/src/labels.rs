@@ -24,7 +24,7 @@ pub fn key(text: &str) -> Result<String, String> {
     let key = text.trim();
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.' | '/');
     if key.is_empty() || key.len() > LONGEST || !key.chars().all(allowed) {
-        return Err(format!("the key `{key}` must have 1 to {LONGEST} letters (a to z), digits, '-', '_', '.' or '/'"));
+        return Err(t!(resources.label_key_invalid, key, max = LONGEST));
     }
     Ok(key.to_owned())
 }
@@ -33,11 +33,11 @@ pub fn key(text: &str) -> Result<String, String> {
 pub fn value(key: &str, text: &str) -> Result<String, String> {
     let value = text.trim();
     if value.is_empty() {
-        Err(format!("`{key}` needs a value, such as `{key}: yes`"))
+        Err(t!(resources.label_needs_value, key))
     } else if value.chars().count() > LONGEST {
-        Err(format!("the value of `{key}` must be at most {LONGEST} characters"))
+        Err(t!(resources.label_value_too_long, key, max = LONGEST))
     } else if value.chars().any(|c| c.is_control() || SIGNS.contains(&c)) {
-        Err(format!("`{key}` must have one value without ',', ';', ':' or '='"))
+        Err(t!(resources.label_value_invalid, key))
     } else {
         Ok(value.to_owned())
     }
@@ -46,7 +46,7 @@ pub fn value(key: &str, text: &str) -> Result<String, String> {
 /// Labels as they are stored, with an error for each that can't be accepted.
 pub fn checked(errors: &mut FieldErrors, field: &str, labels: &Labels) -> Labels {
     if labels.len() > MOST {
-        errors.add(field, format!("must be at most {MOST} labels"));
+        errors.add(field, t!(resources.too_many_labels, max = MOST));
         return Labels::new();
     }
     let mut checked = Labels::new();
@@ -54,7 +54,7 @@ pub fn checked(errors: &mut FieldErrors, field: &str, labels: &Labels) -> Labels
         let label = key(key_text).and_then(|key| value(&key, value_text).map(|value| (key, value)));
         match label {
             Ok((key, _)) if checked.keys().any(|other| names::same(other, &key)) => {
-                errors.add(field, format!("`{key}` stands twice; each key can have one value"));
+                errors.add(field, t!(resources.label_twice, key));
             }
             Ok((key, value)) => {
                 checked.insert(key, value);
@@ -105,11 +105,11 @@ pub fn texts(labels: &Labels) -> Vec<String> {
 pub fn changes(before: &Labels, after: &Labels) -> Option<String> {
     let set = after.iter().filter_map(|(key, value)| match before.get(key) {
         Some(old) if old == value => None,
-        Some(old) => Some(format!("changed the label {key} from {old} to {value}")),
-        None => Some(format!("added the label {key}: {value}")),
+        Some(old) => Some(t!(events.label_changed, key, old, new = value)),
+        None => Some(t!(events.label_added, key, value)),
     });
     let removed = before.iter().filter(|(key, _)| !after.contains_key(*key));
-    let removed = removed.map(|(key, value)| format!("removed the label {key}: {value}"));
+    let removed = removed.map(|(key, value)| t!(events.label_removed, key, value));
     let changes: Vec<String> = set.chain(removed).collect();
     (!changes.is_empty()).then(|| changes.join("; "))
 }

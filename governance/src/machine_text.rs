@@ -40,8 +40,8 @@ pub fn storable(text: &str, keep: Keep) -> String {
     let place = |character: usize| text.char_indices().nth(character).map_or(text.len(), |(place, _)| place);
     let (beginning, end) = (&text[..place(first)], &text[place(first + missing)..]);
     match keep {
-        Keep::Beginning => format!("{beginning}…\n[{missing} more characters left out]"),
-        Keep::BothEnds => format!("{beginning}…\n[{missing} characters left out]\n…{end}"),
+        Keep::Beginning => t!(requests.output_cut_at_end, beginning, count = missing),
+        Keep::BothEnds => t!(requests.output_cut_in_middle, beginning, count = missing, end),
     }
 }
 

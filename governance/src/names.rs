@@ -89,7 +89,7 @@ pub fn declared<'a, T>(found: &[&'a T], text: &str, name: impl Fn(&'a T) -> &'a 
 /// That a text names several things of a kind (`teams`), each with its name and id.
 pub fn ambiguous(kind: &str, text: &str, found: &[(&str, String)]) -> String {
     let each = found.iter().map(|(name, id)| format!("{name} ({id})")).collect::<Vec<_>>().join(", ");
-    format!("`{text}` is the name of {} {kind}: {each}. Use an id, or rename one of them", found.len())
+    t!(fields.ambiguous_name, text, count = found.len(), kind, matches = each)
 }
 
 /// The spellings in which a database that compares letter by letter may hold a text: composed and decomposed, and

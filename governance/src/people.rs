@@ -252,19 +252,22 @@ impl Roster {
     /// Why a text finds no member.
     pub fn no_member(&self, text: &str) -> String {
         let named = self.members_named(text).into_iter();
-        missing("member", text, named.map(|member| (member.name.as_str(), member.email.clone())).collect())
+        let found = named.map(|member| (member.name.as_str(), member.email.clone())).collect();
+        missing(t!(people.member_not_found, text), t!(people.members), text, found)
     }
 
     /// Why a text finds no team.
     pub fn no_team(&self, text: &str) -> String {
         let named = self.teams_named(text).into_iter();
-        missing("team", text, named.map(|team| (team.name.as_str(), team.id.to_string())).collect())
+        let found = named.map(|team| (team.name.as_str(), team.id.to_string())).collect();
+        missing(t!(people.team_not_found, text), t!(people.teams), text, found)
     }
 
     /// Why a text finds no org role.
     pub fn no_role(&self, text: &str) -> String {
         let named = self.roles_named(text).into_iter();
-        missing("org role", text, named.map(|role| (role.name.as_str(), role.id.to_string())).collect())
+        let found = named.map(|role| (role.name.as_str(), role.id.to_string())).collect();
+        missing(t!(people.role_not_found, text), t!(people.roles), text, found)
     }
 
     fn members_named(&self, text: &str) -> Vec<&Member> {
@@ -288,37 +291,34 @@ impl Roster {
     pub fn member_name(&self, id: MemberId) -> &str {
         let member = self.member(id).map(|member| member.name.as_str());
         let account = || self.service_account(id).map(|account| account.name.as_str());
-        member.or_else(account).unwrap_or("a former member")
+        member.or_else(account).unwrap_or(t!(people.former_member))
     }
 
     /// A team's name, or a stand-in when the team was deleted.
     pub fn team_name(&self, id: TeamId) -> &str {
-        self.team(id).map_or("a deleted team", |team| &team.name)
+        self.team(id).map_or(t!(people.deleted_team), |team| &team.name)
     }
 
     /// An org role's name, or a stand-in when the role was deleted.
     pub fn role_name(&self, id: OrgRoleId) -> &str {
-        self.role(id).map_or("a deleted role", |role| &role.name)
+        self.role(id).map_or(t!(people.deleted_role), |role| &role.name)
     }
 }
 
 /// Why a text finds nobody and nothing of a kind: no name is the same, or several are.
-fn missing(noun: &str, text: &str, found: Vec<(&str, String)>) -> String {
-    if found.is_empty() {
-        return format!("{noun} `{text}` not found");
-    }
-    names::ambiguous(&format!("{noun}s"), text, &found)
+fn missing(not_found: String, kind: &str, text: &str, found: Vec<(&str, String)>) -> String {
+    if found.is_empty() { not_found } else { names::ambiguous(kind, text, &found) }
 }
 
 /// So many members of whom these come first, in words: "Ana", "Ana and Bo", "Ana, Bo and 2 others".
 pub fn in_words<'a>(names: impl IntoIterator<Item = &'a str>, count: u64) -> String {
     let first: Vec<&str> = names.into_iter().take(3).collect();
     match (first.as_slice(), count) {
-        ([], _) => "no one".to_owned(),
+        ([], _) => t!(people.no_one).to_owned(),
         ([one], _) => (*one).to_owned(),
-        ([one, two], _) => format!("{one} and {two}"),
-        ([one, two, three, ..], ..=3) => format!("{one}, {two} and {three}"),
-        ([one, two, ..], _) => format!("{one}, {two} and {} others", count - 2),
+        ([one, two], _) => t!(people.two_names, first = one, second = two),
+        ([one, two, three, ..], ..=3) => t!(people.three_names, first = one, second = two, third = three),
+        ([one, two, ..], _) => t!(people.many_names, first = one, second = two, count = count - 2),
     }
 }
 

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
 macro_rules! permissions {
-    ($($variant:ident = $key:literal, $says:literal;)+) => {
+    ($($variant:ident = $key:literal, $says:expr;)+) => {
         /// What a member may do, given by org roles. The list is fixed.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum Permission { $(#[doc = $says] #[serde(rename = $key)] $variant),+ }
@@ -21,19 +21,19 @@ macro_rules! permissions {
 }
 
 permissions! {
-    PoliciesManage = "policies.manage", "Create, change, bind and archive policies";
-    ResourcesManage = "resources.manage", "Create, change, freeze and delete projects, environments and clusters";
-    MembersManage = "members.manage", "Invite members, change their teams and roles, deactivate them";
-    RequestsOpen = "requests.open", "Request protected actions";
-    RequestsReview = "requests.review", "Approve and reject where a policy names no approvers";
-    RequestsManage = "requests.manage", "Cancel, claim and report on other members' requests";
-    BreakGlassInitiate = "break_glass.initiate", "Start a break-glass session";
-    BreakGlassRevoke = "break_glass.revoke", "End other members' break-glass sessions";
-    BreakGlassReview = "break_glass.review", "Review ended break-glass sessions";
-    SecurityAlerts = "security.alerts", "Be notified of break-glass and of a broken audit log";
-    AuditRead = "audit.read", "Read and export the audit log";
-    TokensManage = "tokens.manage", "Create and revoke API tokens";
-    OrganizationManage = "organization.manage", "Change the organization's settings and org roles";
+    PoliciesManage = "policies.manage", t!(permissions.policies_manage);
+    ResourcesManage = "resources.manage", t!(permissions.resources_manage);
+    MembersManage = "members.manage", t!(permissions.members_manage);
+    RequestsOpen = "requests.open", t!(permissions.requests_open);
+    RequestsReview = "requests.review", t!(permissions.requests_review);
+    RequestsManage = "requests.manage", t!(permissions.requests_manage);
+    BreakGlassInitiate = "break_glass.initiate", t!(permissions.break_glass_initiate);
+    BreakGlassRevoke = "break_glass.revoke", t!(permissions.break_glass_revoke);
+    BreakGlassReview = "break_glass.review", t!(permissions.break_glass_review);
+    SecurityAlerts = "security.alerts", t!(permissions.security_alerts);
+    AuditRead = "audit.read", t!(permissions.audit_read);
+    TokensManage = "tokens.manage", t!(permissions.tokens_manage);
+    OrganizationManage = "organization.manage", t!(permissions.organization_manage);
 }
 
 impl FromStr for Permission {

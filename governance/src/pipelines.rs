@@ -113,7 +113,7 @@ impl TrustedPipelineBody {
         // Anyone can have a repository of any name.
         let owner = repository.split_once('/').filter(|(owner, name)| !owner.is_empty() && !name.is_empty());
         if errors.is_empty() && owner.is_none_or(|(owner, _)| owner.contains('*')) {
-            errors.add("repository", "must name the owner, such as acme/shop or acme/*");
+            errors.add("repository", t!(people.repository_needs_owner));
         }
         let (branch, environment) = (given(&self.branch), given(&self.environment));
         for (field, text) in [("branch", &branch), ("environment", &environment)] {
@@ -157,8 +157,9 @@ impl CodeHost {
 impl TrustedPipeline {
     /// In a few words: "acme/shop, branch main, environment production".
     pub fn says(&self) -> String {
-        let branch = self.branch.as_ref().map(|branch| format!(", branch {branch}")).unwrap_or_default();
-        let environment = self.environment.as_ref().map(|name| format!(", environment {name}")).unwrap_or_default();
+        let branch = self.branch.as_ref().map(|branch| t!(people.trusted_branch, branch)).unwrap_or_default();
+        let environment =
+            self.environment.as_ref().map(|name| t!(people.trusted_environment, name)).unwrap_or_default();
         format!("{}{branch}{environment}", self.repository)
     }
 

@@ -38,7 +38,7 @@ impl Violation {
 
     /// A matched policy requires a reason, and none was given.
     pub fn reason_required(policy: &Policy) -> Self {
-        let says = format!("{} requires a reason", policy.template.name);
+        let says = t!(refusals.reason_required, policy = policy.template.name);
         Self::new(Self::REASON, says, Some(policy))
     }
 
@@ -53,24 +53,21 @@ impl Violation {
     /// A matched policy blocks jobs that no known member started. `told` is the name that the caller gave.
     pub fn unknown_trigger(policy: &Policy, told: Option<&str>) -> Self {
         let why = match told {
-            Some("") => "its ID token doesn't say who did. If this is a re-run, start a new run instead".to_owned(),
-            Some(name) => format!("`{name}` isn't the email address or account name of an active member"),
-            None => "the request doesn't say who did. Set `triggeredBy`".to_owned(),
+            Some("") => t!(refusals.trigger_not_in_token).to_owned(),
+            Some(name) => t!(refusals.trigger_not_a_member, name),
+            None => t!(refusals.trigger_not_given).to_owned(),
         };
-        let says = format!("{} requires that a member started the job, and {why}", policy.template.name);
+        let says = t!(refusals.unknown_trigger, policy = policy.template.name, why);
         Self::new(Self::TRIGGER, says, Some(policy))
     }
 
     /// A matched policy blocks jobs that don't prove who started them.
     pub fn unproved_trigger(policy: &Policy) -> Self {
-        let says = format!(
-            "{} requires an ID token that proves who started the job. Open a new request from a job that has one",
-            policy.template.name
-        );
+        let says = t!(refusals.unproved_trigger, policy = policy.template.name);
         Self::new(Self::TRIGGER, says, Some(policy))
     }
 
-    /// The environment is frozen.
+    /// The environment is frozen. `event::frozen` takes this sentence apart in stored events, so it stays in the code.
     pub fn environment_frozen(environment: &Environment, freeze: &Freeze) -> Self {
         let because = if freeze.reason.is_empty() { String::new() } else { format!(": {}", freeze.reason) };
         Self::new("environment-frozen", format!("{} is frozen{because}", environment.name), None)
@@ -78,24 +75,24 @@ impl Violation {
 
     /// What the caller is about to execute is not what was approved.
     pub fn payload_mismatch() -> Self {
-        Self::new("payload-mismatch", "the payload isn't the one that was approved", None)
+        Self::new("payload-mismatch", t!(refusals.payload_mismatch), None)
     }
 
     /// A policy that was satisfied is so no longer.
     pub fn quorum_lost(policy: &Policy, missing: &str) -> Self {
-        let says = format!("{} is no longer satisfied: needs {missing}", policy.template.name);
+        let says = t!(refusals.quorum_lost, policy = policy.template.name, missing);
         Self::new("quorum-lost", says, Some(policy))
     }
 
     /// A policy applies now that did not when the request was opened.
     pub fn policy_added(policy: &Policy) -> Self {
-        let says = format!("{} applies now, but wasn't part of the approval. Open a new request", policy.template.name);
+        let says = t!(refusals.policy_added, policy = policy.template.name);
         Self::new("policy-added", says, Some(policy))
     }
 
     /// A newer request for the same has run since this one was approved.
     pub fn newer_released(newer: u64) -> Self {
-        let says = format!("#{newer} is newer and has already run. To run this request anyway, allow it first");
+        let says = t!(refusals.newer_released, newer);
         Self::new(Self::NEWER_RELEASED, says, None)
     }
 
@@ -109,13 +106,13 @@ impl Violation {
 
     /// The break-glass session on which the approval rests has ended, or covers it no longer.
     pub fn session_over() -> Self {
-        let says = "its break-glass session has ended. Open a new request";
+        let says = t!(refusals.break_glass_over);
         Self::new("break-glass-over", says, None)
     }
 
     /// What the request is aimed at is gone.
     pub fn target_gone() -> Self {
-        Self::new("target-gone", "the target no longer exists", None)
+        Self::new("target-gone", t!(refusals.target_gone), None)
     }
 
     /// A webhook executor runs the request, so nobody else can claim it.
@@ -139,85 +136,85 @@ impl Violation {
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Refusal {
     /// The request does not exist here, or was cancelled.
-    #[error("request not found")]
+    #[error("{}", t!(refusals.request_not_found))]
     RequestNotFound,
     /// The reviewer is eligible for none of the matched policies.
-    #[error("you are not an eligible approver for this request")]
+    #[error("{}", t!(refusals.not_eligible))]
     NotEligible,
     /// One review per member per request.
-    #[error("already reviewed")]
+    #[error("{}", t!(refusals.already_reviewed))]
     AlreadyReviewed,
     /// A review, retraction or cancellation comes too late.
-    #[error("this request {}, so you can't do this anymore", .0.phrase())]
+    #[error("{}", t!(refusals.closed, state = .0.phrase()))]
     Closed(StateName),
     /// An approval of a request although a newer one asks for the same, by somebody who did not say that
     /// they know of it.
-    #[error("a newer request replaces this one: #{by}. To approve this one anyway, confirm it")]
+    #[error("{}", t!(refusals.superseded, newer = by))]
     Superseded {
         /// The number of the newest.
         by: u64,
         id: RequestId,
     },
     /// It must be confirmed with a second factor at that moment, and wasn't.
-    #[error("confirm this with a passkey, or a code from your authenticator app")]
+    #[error("{}", t!(refusals.step_up_required))]
     StepUpRequired,
     /// A nudge comes too early; holds how long it has to wait.
-    #[error("you can nudge approvers in {}, once the request has waited for a day", length_in_words(*.0))]
+    #[error("{}", t!(refusals.not_stale, duration = length_in_words(*.0)))]
     NotStale(TimeDelta),
     /// A nudge too soon after the last; holds how long it has to wait.
-    #[error("approvers were nudged recently. You can nudge them again in {}", length_in_words(*.0))]
+    #[error("{}", t!(refusals.nudged_recently, duration = length_in_words(*.0)))]
     TooSoon(TimeDelta),
     /// A nudge of a request that nobody can finish; holds why.
-    #[error("no one to nudge: {0}")]
+    #[error("{}", t!(refusals.no_one_to_nudge, reason = .0))]
     NobodyToNudge(String),
     /// A claim needs an approved request.
-    #[error("this request isn't approved: it {}", .0.phrase())]
+    #[error("{}", t!(refusals.not_approved, state = .0.phrase()))]
     NotApproved(StateName),
     /// Somebody else was first.
-    #[error("this request has already been claimed")]
+    #[error("{}", t!(refusals.already_claimed))]
     AlreadyClaimed,
     /// A claim by a caller of what an executor carries out, or a report on it; holds which, in words.
-    #[error("the webhook executor of {0} runs this request, so you can't claim it or report on it")]
+    #[error("{}", t!(refusals.executor_in_charge, place = .0))]
     ExecutorInCharge(String),
     /// A report to a callback whose execution has ended.
-    #[error("this execution has ended, so its callback is no longer valid")]
+    #[error("{}", t!(refusals.callback_spent))]
     CallbackSpent,
     /// The result belongs to another claim, or there is none.
-    #[error("claim not found")]
+    #[error("{}", t!(refusals.claim_not_found))]
     ClaimNotFound,
     /// There is no approval of one's own to take back.
-    #[error("you haven't approved this request")]
+    #[error("{}", t!(refusals.nothing_to_retract))]
     NothingToRetract,
     /// A re-evaluation of a request whose policies are in their current versions.
-    #[error("this request already uses the current version of every policy")]
+    #[error("{}", t!(refusals.nothing_newer))]
     NothingNewer,
     /// One active break-glass session a member; holds how long it lasts.
-    #[error("you already have an active break-glass session. It ends in {}", length_in_words(*.0))]
+    #[error("{}", t!(refusals.session_active, duration = length_in_words(*.0)))]
     SessionActive(TimeDelta),
     /// A break-glass session too soon after the last; holds how long it has to wait.
-    #[error("your last break-glass session ended recently. You can start another one in {}", length_in_words(*.0))]
+    #[error("{}", t!(refusals.session_pause, duration = length_in_words(*.0)))]
     SessionPause(TimeDelta),
     /// Overdue reviews of the member's earlier break-glass sessions block the next one; holds those
     /// sessions, the oldest first.
-    #[error("{}", overdue_in_words(.0, "your"))]
+    #[error("{}", overdue_in_words(.0, t!(refusals.whose_yours)))]
     ReviewsOwed(Vec<Owed>),
     /// A break-glass session that is over cannot be revoked.
-    #[error("this break-glass session has already ended")]
+    #[error("{}", t!(refusals.session_over))]
     SessionOver,
     /// A break-glass session is reviewed once it is over.
-    #[error("this break-glass session is still active. You can review it after it ends")]
+    #[error("{}", t!(refusals.session_still_active))]
     SessionRuns,
     /// Break-glass sessions are reviewed by others than their holder.
-    #[error("you can't review your own break-glass session")]
+    #[error("{}", t!(refusals.own_session))]
     OwnSession,
     /// A follow-up is done once.
-    #[error("this follow-up is already done")]
+    #[error("{}", t!(refusals.follow_up_done))]
     FollowUpDone,
     /// The act needs a permission that the caller lacks.
-    #[error("you need the permission {} for that", .0.key())]
+    #[error("{}", t!(refusals.missing_permission, permission = .0.key()))]
     MayNot(Permission),
     /// Governance checks that do not hold, all at once.
-    #[error("policy violations")]
+    #[error("{}", t!(refusals.policy_violations))]
     Violations(Vec<Violation>),
 }
 
@@ -227,14 +224,11 @@ impl Refusal {
     pub fn about(&self, member: &str) -> String {
         match self {
             Self::SessionActive(left) => {
-                format!("{member} already has an active break-glass session. It ends in {}", length_in_words(*left))
+                t!(refusals.member_session_active, member, duration = length_in_words(*left))
             }
-            Self::SessionPause(left) => format!(
-                "{member}'s last break-glass session ended recently. Another one can start in {}",
-                length_in_words(*left)
-            ),
-            Self::ReviewsOwed(owed) => overdue_in_words(owed, &format!("{member}'s")),
-            Self::MayNot(permission) => format!("{member} doesn't have the permission {}", permission.key()),
+            Self::SessionPause(left) => t!(refusals.member_session_pause, member, duration = length_in_words(*left)),
+            Self::ReviewsOwed(owed) => overdue_in_words(owed, &t!(refusals.whose_member, member)),
+            Self::MayNot(permission) => t!(refusals.member_missing_permission, member, permission = permission.key()),
             other => other.to_string(),
         }
     }
@@ -275,9 +269,5 @@ impl Refusal {
 fn overdue_in_words(owed: &[Owed], whose: &str) -> String {
     let ended = owed.iter().map(|owed| owed.ended_at.format("%-d %B %Y at %H:%M UTC").to_string());
     let ended = ended.collect::<Vec<_>>().join(" and ");
-    if let [_] = owed {
-        format!("{whose} break-glass session that ended on {ended} needs review. Someone else must review it first")
-    } else {
-        format!("{whose} break-glass sessions that ended on {ended} need review. Someone else must review them first")
-    }
+    t!(refusals.reviews_overdue, count = owed.len(), whose, ended)
 }

@@ -216,17 +216,17 @@ impl Directory {
     pub fn name(&self, target: &Target) -> String {
         let mut parts = Vec::new();
         if let Some(project) = target.project {
-            parts.push(self.project(project).map_or("a deleted project", |project| project.slug.as_str()));
+            parts.push(self.project(project).map_or(t!(resources.deleted_project), |project| project.slug.as_str()));
         }
         if let Some(environment) = target.environment {
-            parts.push(self.environment(environment).map_or("a deleted environment", |e| e.name.as_str()));
+            parts.push(self.environment(environment).map_or(t!(resources.deleted_environment), |e| e.name.as_str()));
         }
         let mut name = parts.join(" / ");
         if let Some(cluster) = target.cluster {
-            let cluster = self.cluster(cluster).map_or("a deleted cluster", |cluster| cluster.slug.as_str());
-            name = if name.is_empty() { cluster.to_owned() } else { format!("{name} on {cluster}") };
+            let cluster = self.cluster(cluster).map_or(t!(resources.deleted_cluster), |cluster| cluster.slug.as_str());
+            name = if name.is_empty() { cluster.to_owned() } else { t!(resources.on_cluster, target = name, cluster) };
         }
-        if name.is_empty() { "the organization".to_owned() } else { name }
+        if name.is_empty() { t!(resources.organization).to_owned() } else { name }
     }
 
     /// Whether a target suits an action: it names what the action is aimed at, and its parts fit
@@ -241,14 +241,14 @@ impl Directory {
         }
         let environment = target.environment.and_then(|id| self.environment(id));
         if environment.is_some_and(|environment| target.project != Some(environment.project)) {
-            errors.add("target.environment", "this environment belongs to another project");
+            errors.add("target.environment", t!(resources.environment_of_other_project));
         }
         let hosting = environment.and_then(|environment| environment.cluster);
         if let (Some(named), Some(hosting)) = (target.cluster, hosting)
             && named != hosting
         {
-            let hosting = self.cluster(hosting).map_or("another cluster", |cluster| &cluster.slug);
-            errors.add("target.cluster", format!("this environment runs on {hosting}"));
+            let hosting = self.cluster(hosting).map_or(t!(resources.another_cluster), |cluster| &cluster.slug);
+            errors.add("target.cluster", t!(resources.environment_on_other_cluster, cluster = hosting));
         }
         errors.or(())
     }
@@ -259,33 +259,33 @@ impl Directory {
         let [kind] = *definition.targets else {
             if !definition.targets.iter().any(|kind| self.is_of(*kind, target)) {
                 let kinds: Vec<&str> = definition.targets.iter().map(|kind| kind.word()).collect();
-                errors.add("target", format!("{name} needs one of these targets: {}", kinds.join(", ")));
+                errors.add("target", t!(resources.needs_one_of, action = name, targets = kinds.join(", ")));
             }
             return;
         };
         match kind {
             Scope::Environment if target.environment.is_none() => {
                 if target.project.is_none() {
-                    errors.add("target.project", format!("{name} needs a project and an environment"));
+                    errors.add("target.project", t!(resources.needs_project_and_environment, action = name));
                 } else {
-                    errors.add("target.environment", format!("{name} needs an environment"));
+                    errors.add("target.environment", t!(resources.needs_environment, action = name));
                 }
             }
             Scope::Project => {
                 if target.project.is_none() {
-                    errors.add("target.project", format!("{name} needs a project"));
+                    errors.add("target.project", t!(resources.needs_project, action = name));
                 } else if target.environment.is_some() {
-                    errors.add("target.environment", format!("{name} applies to a whole project"));
+                    errors.add("target.environment", t!(resources.applies_to_project, action = name));
                 }
                 if target.cluster.is_some() {
-                    errors.add("target.cluster", format!("{name} applies to a whole project"));
+                    errors.add("target.cluster", t!(resources.applies_to_project, action = name));
                 }
             }
             Scope::Cluster if self.cluster_of(target).is_none() => {
-                errors.add("target.cluster", format!("{name} needs a cluster, or an environment on a cluster"));
+                errors.add("target.cluster", t!(resources.needs_cluster, action = name));
             }
             Scope::Organization if *target != Target::ORGANIZATION => {
-                errors.add("target", format!("{name} applies to the whole organization"));
+                errors.add("target", t!(resources.applies_to_organization, action = name));
             }
             _ => {}
         }

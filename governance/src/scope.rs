@@ -40,10 +40,10 @@ impl Scope {
     /// What a binding at this level applies to, in words.
     pub const fn applies_to(self) -> &'static str {
         match self {
-            Self::Organization => "All projects and clusters in the organization",
-            Self::Project => "All actions within a specific project",
-            Self::Cluster => "All operations on a specific cluster",
-            Self::Environment => "Actions targeting a specific environment",
+            Self::Organization => t!(resources.scope_organization),
+            Self::Project => t!(resources.scope_project),
+            Self::Cluster => t!(resources.scope_cluster),
+            Self::Environment => t!(resources.scope_environment),
         }
     }
 }

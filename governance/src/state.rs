@@ -164,14 +164,14 @@ impl StateName {
     /// What is said of a request in it, to follow its name: "has failed".
     pub const fn phrase(self) -> &'static str {
         match self {
-            Self::Pending => "is pending",
-            Self::Approved => "is approved",
-            Self::Executing => "is running",
-            Self::Succeeded => "has succeeded",
-            Self::Failed => "has failed",
-            Self::Rejected => "was rejected",
-            Self::Cancelled => "was cancelled",
-            Self::Expired => "has expired",
+            Self::Pending => t!(requests.is_pending),
+            Self::Approved => t!(requests.is_approved),
+            Self::Executing => t!(requests.is_running),
+            Self::Succeeded => t!(requests.has_succeeded),
+            Self::Failed => t!(requests.has_failed),
+            Self::Rejected => t!(requests.was_rejected),
+            Self::Cancelled => t!(requests.was_cancelled),
+            Self::Expired => t!(requests.has_expired),
         }
     }
 

@@ -28,9 +28,9 @@ pub fn duration_in_words(length: TimeDelta) -> String {
         return length_in_words(length);
     }
     let seconds = length.num_seconds().max(0);
-    let units = [(seconds / 60, "minute"), (seconds % 60, "second")];
+    let units = [(seconds / 60, Unit::Minute), (seconds % 60, Unit::Second)];
     let words = counted(&units);
-    if words.is_empty() { "less than a second".to_owned() } else { words }
+    if words.is_empty() { t!(time.less_than_a_second).to_owned() } else { words }
 }
 
 /// A length of time in words, never shorter than it is: to the minute below a day, to the hour from then on.
@@ -38,16 +38,29 @@ pub fn duration_in_words(length: TimeDelta) -> String {
 pub fn length_in_words(length: TimeDelta) -> String {
     let minutes = (length.num_seconds().max(1) + 59) / 60;
     let units = if minutes < 24 * 60 {
-        [(minutes / 60, "hour"), (minutes % 60, "minute")]
+        [(minutes / 60, Unit::Hour), (minutes % 60, Unit::Minute)]
     } else {
         let hours = (minutes + 59) / 60;
-        [(hours / 24, "day"), (hours % 24, "hour")]
+        [(hours / 24, Unit::Day), (hours % 24, Unit::Hour)]
     };
     counted(&units)
 }
 
+#[derive(Clone, Copy)]
+enum Unit {
+    Second,
+    Minute,
+    Hour,
+    Day,
+}
+
 /// Those of which there are any: "3 hours 20 minutes".
-fn counted(units: &[(i64, &str)]) -> String {
-    let one = |(number, unit): &(i64, &str)| format!("{number} {unit}{}", if *number == 1 { "" } else { "s" });
+fn counted(units: &[(i64, Unit)]) -> String {
+    let one = |&(count, unit): &(i64, Unit)| match unit {
+        Unit::Second => t!(time.seconds, count),
+        Unit::Minute => t!(time.minutes, count),
+        Unit::Hour => t!(time.hours, count),
+        Unit::Day => t!(time.days, count),
+    };
     units.iter().filter(|(number, _)| *number > 0).map(one).collect::<Vec<_>>().join(" ")
 }

@@ -62,26 +62,26 @@ impl ActionBody {
         let mut errors = FieldErrors::default();
         let key = self.key.trim().to_ascii_lowercase();
         let action = match key.parse() {
-            _ if key.is_empty() => Err("is required, such as terraform.apply".to_owned()),
+            _ if key.is_empty() => Err(t!(actions.key_required).to_owned()),
             Ok(action @ Action::Custom(_)) => Ok(action),
-            Ok(built_in) => Err(format!("`{built_in}` is built in. Choose another key")),
-            Err(_) => Err(format!("must be {}", CustomKey::RULE)),
+            Ok(built_in) => Err(t!(actions.key_built_in, key = built_in)),
+            Err(_) => Err(t!(actions.key_invalid, rule = CustomKey::RULE)),
         };
         let action = action.map_err(|says| errors.add("key", says));
         let mut line = |field: &str, text: &str, usual: String| {
             if text.trim().is_empty() { usual } else { required_line(&mut errors, field, text, 60) }
         };
         let name = line("name", &self.name, named_after(&key));
-        let verb = line("verb", &self.verb, format!("{name} on"));
+        let verb = line("verb", &self.verb, t!(actions.default_verb, name));
         let description = optional_text(&mut errors, "description", &self.description, 300);
-        let risk = word(&mut errors, "risk", &self.risk, Risk::High, "medium, high or critical");
-        let kinds = "project, cluster, release, promotion, rollback or security";
+        let risk = word(&mut errors, "risk", &self.risk, Risk::High, t!(actions.allowed_risks));
+        let kinds = t!(actions.allowed_types);
         let kind = word(&mut errors, "type", &self.kind, ActionType::Project, kinds);
         let mut targets: Vec<Scope> = Vec::new();
         for text in &self.targets {
             match text.trim().to_ascii_lowercase().parse() {
                 Ok(target) => targets.push(target),
-                Err(()) => errors.add("targets", "must be organization, project, cluster or environment"),
+                Err(()) => errors.add("targets", t!(actions.targets_invalid)),
             }
         }
         targets.sort_unstable();
@@ -91,9 +91,9 @@ impl ActionBody {
         }
         let payload_schema = self.payload_schema.as_ref().map(ToString::to_string);
         if self.payload_schema.as_ref().is_some_and(|schema| !schema.is_object()) {
-            errors.add("payloadSchema", "must be a JSON Schema, which is an object");
+            errors.add("payloadSchema", t!(actions.schema_invalid));
         } else if payload_schema.as_ref().is_some_and(|schema| schema.chars().count() > Self::LONGEST_SCHEMA) {
-            errors.add("payloadSchema", format!("must be at most {} characters", Self::LONGEST_SCHEMA));
+            errors.add("payloadSchema", t!(actions.schema_too_long, max = Self::LONGEST_SCHEMA));
         }
         let Ok(action) = action else { return Err(errors) };
         errors.or(CustomAction {
@@ -177,7 +177,7 @@ fn word<T: FromStr>(errors: &mut FieldErrors, field: &str, text: &str, usual: T,
         return usual;
     }
     text.parse().unwrap_or_else(|_| {
-        errors.add(field, format!("must be {allowed}"));
+        errors.add(field, t!(actions.not_allowed, allowed));
         usual
     })
 }

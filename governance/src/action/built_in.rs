@@ -20,7 +20,7 @@ struct Row {
     words: Words,
 }
 
-const WORDS: Words = Words { noun: "", doing: "", leads_to: false, start: "Start now", icon: "" };
+const WORDS: Words = Words { noun: "", doing: "", leads_to: false, start: t!(actions.usual_start), icon: "" };
 
 /// What cluster actions have in common.
 const ON_A_CLUSTER: Row = Row {
@@ -67,23 +67,29 @@ const fn define(row: Row) -> Definition {
 pub(super) static BUILT_IN: [Definition; 16] = [
     define(Row {
         action: Action::ReleaseDeploy,
-        name: "Release Deploy",
-        verb: "Deploy",
-        description: "Deploying a release to an environment",
+        name: t!(actions.release_deploy_name),
+        verb: t!(actions.release_deploy_verb),
+        description: t!(actions.release_deploy_description),
         kind: ActionType::Release,
-        words: Words { noun: "deployments", leads_to: true, start: "Start deployment", icon: "rocket", ..WORDS },
+        words: Words {
+            noun: t!(actions.release_deploy_noun),
+            leads_to: true,
+            start: t!(actions.release_deploy_start),
+            icon: "rocket",
+            ..WORDS
+        },
         ..DELIVERY
     }),
     define(Row {
         action: Action::PromotionExecute,
-        name: "Promotion Execute",
-        verb: "Promote to",
-        description: "Promoting changes between environments",
+        name: t!(actions.promotion_execute_name),
+        verb: t!(actions.promotion_execute_verb),
+        description: t!(actions.promotion_execute_description),
         kind: ActionType::Promotion,
         words: Words {
-            noun: "promotions",
+            noun: t!(actions.promotion_execute_noun),
             leads_to: true,
-            start: "Start promotion",
+            start: t!(actions.promotion_execute_start),
             icon: "arrow-right-left",
             ..WORDS
         },
@@ -91,129 +97,169 @@ pub(super) static BUILT_IN: [Definition; 16] = [
     }),
     define(Row {
         action: Action::RollbackExecute,
-        name: "Rollback Execute",
-        verb: "Roll back",
-        description: "Rolling back a deployment",
+        name: t!(actions.rollback_execute_name),
+        verb: t!(actions.rollback_execute_verb),
+        description: t!(actions.rollback_execute_description),
         kind: ActionType::Rollback,
-        words: Words { noun: "rollbacks", start: "Start rollback", icon: "rotate-ccw", ..WORDS },
+        words: Words {
+            noun: t!(actions.rollback_execute_noun),
+            start: t!(actions.rollback_execute_start),
+            icon: "rotate-ccw",
+            ..WORDS
+        },
         ..DELIVERY
     }),
     define(Row {
         action: Action::ProjectDelete,
-        name: "Project Delete",
-        verb: "Delete project",
-        description: "Permanently deleting a project",
+        name: t!(actions.project_delete_name),
+        verb: t!(actions.project_delete_verb),
+        description: t!(actions.project_delete_description),
         risk: Risk::Critical,
         targets: &[Scope::Project],
-        words: Words { noun: "project deletions", icon: "trash-2", ..WORDS },
+        words: Words { noun: t!(actions.project_delete_noun), icon: "trash-2", ..WORDS },
         ..ON_AN_ENVIRONMENT
     }),
     define(Row {
         action: Action::EnvironmentFreeze,
-        name: "Environment Freeze",
-        verb: "Freeze",
-        description: "Freezing an environment to block changes",
-        words: Words { noun: "freezes", icon: "snowflake", ..WORDS },
+        name: t!(actions.environment_freeze_name),
+        verb: t!(actions.environment_freeze_verb),
+        description: t!(actions.environment_freeze_description),
+        words: Words { noun: t!(actions.environment_freeze_noun), icon: "snowflake", ..WORDS },
         ..ON_AN_ENVIRONMENT
     }),
     define(Row {
         action: Action::EnvironmentUnfreeze,
-        name: "Environment Unfreeze",
-        verb: "Unfreeze",
-        description: "Unfreezing an environment",
-        words: Words { noun: "unfreezes", icon: "sun-snow", ..WORDS },
+        name: t!(actions.environment_unfreeze_name),
+        verb: t!(actions.environment_unfreeze_verb),
+        description: t!(actions.environment_unfreeze_description),
+        words: Words { noun: t!(actions.environment_unfreeze_noun), icon: "sun-snow", ..WORDS },
         ..ON_AN_ENVIRONMENT
     }),
     define(Row {
         action: Action::EnvironmentPolicyUpdate,
-        name: "Environment Policy Update",
-        verb: "Change policies of",
-        description: "Changing environment policies",
+        name: t!(actions.environment_policy_update_name),
+        verb: t!(actions.environment_policy_update_verb),
+        description: t!(actions.environment_policy_update_description),
         replaces_older: false,
-        words: Words { noun: "environment policy changes", doing: "changing policies", icon: "shield-check", ..WORDS },
+        words: Words {
+            noun: t!(actions.environment_policy_update_noun),
+            doing: t!(actions.environment_policy_update_doing),
+            icon: "shield-check",
+            ..WORDS
+        },
         ..ON_AN_ENVIRONMENT
     }),
     define(Row {
         action: Action::ClusterSync,
-        name: "Cluster Sync",
-        verb: "Sync",
-        description: "Forcing ArgoCD sync on a cluster",
+        name: t!(actions.cluster_sync_name),
+        verb: t!(actions.cluster_sync_verb),
+        description: t!(actions.cluster_sync_description),
         replaces_older: true,
-        words: Words { noun: "cluster syncs", start: "Start sync", icon: "refresh-cw", ..WORDS },
+        words: Words {
+            noun: t!(actions.cluster_sync_noun),
+            start: t!(actions.cluster_sync_start),
+            icon: "refresh-cw",
+            ..WORDS
+        },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::ClusterRollback,
-        name: "Cluster Rollback",
-        verb: "Roll back applications on",
-        description: "Rolling back ArgoCD application state",
+        name: t!(actions.cluster_rollback_name),
+        verb: t!(actions.cluster_rollback_verb),
+        description: t!(actions.cluster_rollback_description),
         risk: Risk::High,
-        words: Words { noun: "cluster rollbacks", start: "Start rollback", icon: "rotate-ccw", ..WORDS },
+        words: Words {
+            noun: t!(actions.cluster_rollback_noun),
+            start: t!(actions.cluster_rollback_start),
+            icon: "rotate-ccw",
+            ..WORDS
+        },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::ClusterRestart,
-        name: "Cluster Restart",
-        verb: "Restart deployments on",
-        description: "Rolling restart of deployments",
+        name: t!(actions.cluster_restart_name),
+        verb: t!(actions.cluster_restart_verb),
+        description: t!(actions.cluster_restart_description),
         risk: Risk::High,
-        words: Words { noun: "cluster restarts", start: "Start restart", icon: "power", ..WORDS },
+        words: Words {
+            noun: t!(actions.cluster_restart_noun),
+            start: t!(actions.cluster_restart_start),
+            icon: "power",
+            ..WORDS
+        },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::ClusterScale,
-        name: "Cluster Scale",
-        verb: "Scale deployments on",
-        description: "Changing replica counts",
-        words: Words { noun: "cluster scale changes", start: "Start scaling", icon: "scaling", ..WORDS },
+        name: t!(actions.cluster_scale_name),
+        verb: t!(actions.cluster_scale_verb),
+        description: t!(actions.cluster_scale_description),
+        words: Words {
+            noun: t!(actions.cluster_scale_noun),
+            start: t!(actions.cluster_scale_start),
+            icon: "scaling",
+            ..WORDS
+        },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::ManifestApply,
-        name: "Manifest Apply",
-        verb: "Apply manifest to",
-        description: "Applying raw manifests to a cluster",
+        name: t!(actions.manifest_apply_name),
+        verb: t!(actions.manifest_apply_verb),
+        description: t!(actions.manifest_apply_description),
         risk: Risk::High,
-        words: Words { noun: "manifest changes", icon: "file-code", ..WORDS },
+        words: Words { noun: t!(actions.manifest_apply_noun), icon: "file-code", ..WORDS },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::CommandExecute,
-        name: "Command Execution",
-        verb: "Run command on",
-        description: "Running arbitrary commands on cluster",
+        name: t!(actions.command_execution_name),
+        verb: t!(actions.command_execution_verb),
+        description: t!(actions.command_execution_description),
         risk: Risk::Critical,
-        words: Words { noun: "cluster commands", icon: "terminal", ..WORDS },
+        words: Words { noun: t!(actions.command_execution_noun), icon: "terminal", ..WORDS },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::ResourceDelete,
-        name: "Resource Delete",
-        verb: "Delete resource from",
-        description: "Deleting resources from a cluster",
+        name: t!(actions.resource_delete_name),
+        verb: t!(actions.resource_delete_verb),
+        description: t!(actions.resource_delete_description),
         risk: Risk::Critical,
-        words: Words { noun: "cluster resource deletions", start: "Start deletion", icon: "trash-2", ..WORDS },
+        words: Words {
+            noun: t!(actions.resource_delete_noun),
+            start: t!(actions.resource_delete_start),
+            icon: "trash-2",
+            ..WORDS
+        },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::TokenIssue,
-        name: "Token Issue",
-        verb: "Issue access token for",
-        description: "Issuing cluster access tokens",
+        name: t!(actions.token_issue_name),
+        verb: t!(actions.token_issue_verb),
+        description: t!(actions.token_issue_description),
         risk: Risk::Critical,
-        words: Words { noun: "cluster access tokens", icon: "key-round", ..WORDS },
+        words: Words { noun: t!(actions.token_issue_noun), icon: "key-round", ..WORDS },
         ..ON_A_CLUSTER
     }),
     define(Row {
         action: Action::BreakGlassInitiate,
-        name: "Break-Glass Initiate",
-        verb: "Start break-glass at",
-        description: "Starting a break-glass override session",
+        name: t!(actions.break_glass_initiate_name),
+        verb: t!(actions.break_glass_initiate_verb),
+        description: t!(actions.break_glass_initiate_description),
         replaces_older: false,
         risk: Risk::Critical,
         targets: &[Scope::Organization],
         kind: ActionType::Security,
-        words: Words { noun: "break-glass sessions", doing: "starting break-glass", icon: "siren", ..WORDS },
+        words: Words {
+            noun: t!(actions.break_glass_initiate_noun),
+            doing: t!(actions.break_glass_initiate_doing),
+            icon: "siren",
+            ..WORDS
+        },
         ..ON_AN_ENVIRONMENT
     }),
 ];

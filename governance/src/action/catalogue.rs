@@ -152,14 +152,22 @@ impl std::fmt::Display for UnknownAction {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { text, archived, meant, known } = self;
         if *archived {
-            return write!(f, "the action `{text}` is archived. Restore it to use it again");
+            return write!(f, "{}", t!(actions.archived, text));
         }
-        write!(f, "unknown action `{text}`")?;
+        write!(f, "{}", t!(actions.unknown, text))?;
         if let Some(meant) = meant {
-            return write!(f, ". Did you mean `{meant}`?");
+            return write!(f, "{}", t!(actions.unknown_did_you_mean, meant));
         }
         let more = if known.len() > LISTED { ", …" } else { "" };
-        write!(f, ". Use one of {}{more}", known.iter().take(LISTED).map(String::as_str).collect::<Vec<_>>().join(", "))
+        write!(
+            f,
+            "{}",
+            t!(
+                actions.unknown_use_one_of,
+                actions = known.iter().take(LISTED).map(String::as_str).collect::<Vec<_>>().join(", "),
+                more
+            )
+        )
     }
 }
 

@@ -18,8 +18,7 @@ impl CustomKey {
     pub const MOST: usize = 48;
 
     /// What a key can be, to follow "must be".
-    pub const RULE: &'static str =
-        "1 to 48 lower-case letters, digits, `_` and `-`, in parts separated by dots, such as terraform.apply";
+    pub const RULE: &'static str = t!(actions.key_rule);
 
     /// The key as a text.
     pub fn as_str(&self) -> &str {

@@ -60,7 +60,7 @@ impl Definition {
         Self {
             action,
             name: action.to_string().into(),
-            verb: format!("Run {action} on").into(),
+            verb: t!(actions.usual_verb, action).into(),
             description: Cow::Borrowed(""),
             risk: Risk::High,
             targets: Cow::Borrowed(&Scope::ALL),
@@ -78,7 +78,7 @@ impl Definition {
 
     /// What it is called where there can be many of it: "deployments", "Terraform apply actions".
     pub fn noun(&self) -> Cow<'static, str> {
-        self.words.map_or_else(|| format!("{} actions", self.name).into(), |words| words.noun.into())
+        self.words.map_or_else(|| t!(actions.usual_noun, name = self.name).into(), |words| words.noun.into())
     }
 
     /// What leaving it out is called, after "except": "changing policies", "deployments".
@@ -94,7 +94,7 @@ impl Definition {
 
     /// What the button says that starts it.
     pub fn start(&self) -> &'static str {
-        self.words.map_or("Start now", |words| words.start)
+        self.words.map_or(t!(actions.usual_start), |words| words.start)
     }
 
     /// The name of its icon.

@@ -174,8 +174,8 @@ impl Action {
     /// asked of the organization, wherever it is to hold.
     pub fn on(self, target: &str) -> String {
         match self {
-            Self::BreakGlassInitiate => "start of a break-glass session".to_owned(),
-            other => format!("{other} to {target}"),
+            Self::BreakGlassInitiate => t!(actions.break_glass_start).to_owned(),
+            other => t!(actions.on_target, action = other, target),
         }
     }
 
@@ -214,7 +214,7 @@ impl fmt::Display for Action {
 
 /// The text can't be the key of an action.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("`{0}` isn't the key of an action. A key must be {rule}", rule = CustomKey::RULE)]
+#[error("{}", t!(actions.not_a_key, text = .0, rule = CustomKey::RULE))]
 pub struct NoAction(pub String);
 
 /// The action with this key, whether or not an organization has it: [`Actions::find`] tells that.

@@ -9,36 +9,70 @@ type Words = [&'static str; 4];
 
 /// Actions on an environment, which a freeze blocks.
 const ON_AN_ENVIRONMENT: [(Words, Risk); 4] = [
-    (["terraform.apply", "Terraform Apply", "Apply Terraform plan to", "Applying a Terraform plan"], Risk::High),
+    (
+        [
+            "terraform.apply",
+            t!(actions.terraform_apply_name),
+            t!(actions.terraform_apply_verb),
+            t!(actions.terraform_apply_description),
+        ],
+        Risk::High,
+    ),
     (
         [
             "terraform.destroy",
-            "Terraform Destroy",
-            "Destroy Terraform resources of",
-            "Destroying what Terraform manages",
+            t!(actions.terraform_destroy_name),
+            t!(actions.terraform_destroy_verb),
+            t!(actions.terraform_destroy_description),
         ],
         Risk::Critical,
     ),
     (
-        ["database.migrate", "Database Migration", "Migrate database of", "Changing the schema or data of a database"],
+        [
+            "database.migrate",
+            t!(actions.database_migration_name),
+            t!(actions.database_migration_verb),
+            t!(actions.database_migration_description),
+        ],
         Risk::High,
     ),
     (
-        ["feature_flag.change", "Feature Flag Change", "Change feature flag of", "Switching a feature on or off"],
+        [
+            "feature_flag.change",
+            t!(actions.feature_flag_change_name),
+            t!(actions.feature_flag_change_verb),
+            t!(actions.feature_flag_change_description),
+        ],
         Risk::Medium,
     ),
 ];
 
 /// Actions that can have any target.
 const ANYWHERE: [(Words, Risk); 3] = [
-    (["secret.read", "Secret Read", "Read secret of", "Reading a secret"], Risk::High),
-    (["access.grant", "Access Grant", "Grant access to", "Giving someone access to a system"], Risk::High),
+    (
+        [
+            "secret.read",
+            t!(actions.secret_read_name),
+            t!(actions.secret_read_verb),
+            t!(actions.secret_read_description),
+        ],
+        Risk::High,
+    ),
+    (
+        [
+            "access.grant",
+            t!(actions.access_grant_name),
+            t!(actions.access_grant_verb),
+            t!(actions.access_grant_description),
+        ],
+        Risk::High,
+    ),
     (
         [
             "infrastructure.change",
-            "Infrastructure Change",
-            "Change infrastructure of",
-            "Changing servers, networks or cloud resources",
+            t!(actions.infrastructure_change_name),
+            t!(actions.infrastructure_change_verb),
+            t!(actions.infrastructure_change_description),
         ],
         Risk::High,
     ),

@@ -5,7 +5,7 @@ use crate::evaluation::Missing;
 use crate::event::NotificationKind;
 use crate::ids::MemberId;
 use crate::people::{Member, Roster};
-use crate::policy::quorum::{a, count_of};
+use crate::policy::quorum::a;
 use crate::policy::{Approval, Policy};
 use crate::request::{Request, StateName, Verdict};
 
@@ -32,20 +32,23 @@ pub fn why_notified(
         && let Some(name) = request.names(member, roster).first()
         && let Some(need) = need(request, *name, roster)
     {
-        let of = name.on_behalf_of().map(|of| format!(" for {}", roster.member_name(of))).unwrap_or_default();
-        return Some(format!("You can approve this{of}: {need}"));
+        let of = name
+            .on_behalf_of()
+            .map(|of| t!(notifications.for_someone, name = roster.member_name(of)))
+            .unwrap_or_default();
+        return Some(t!(notifications.why_can_approve, for_someone = of, need));
     }
     if let (None, Some(review), K::Decided | K::Lapsed) = (review, for_them, kind) {
-        return Some(format!("{} reviewed this for you earlier", roster.member_name(review.by)));
+        return Some(t!(notifications.why_delegate_reviewed, delegate = roster.member_name(review.by)));
     }
     let says = match (review, kind) {
-        _ if own => "You requested this",
-        (Some(Verdict::Approve), _) => "You approved this earlier",
-        (Some(Verdict::Reject), _) => "You rejected this earlier",
-        (None, K::Waiting | K::Expiring) => "You were asked to approve this",
-        (None, K::Escalated) => "Your team is notified of requests that wait too long",
-        (None, K::Commented) => "You commented on this earlier",
-        (None, K::Decided | K::Lapsed) => "You reviewed this earlier",
+        _ if own => t!(notifications.why_requester),
+        (Some(Verdict::Approve), _) => t!(notifications.why_approved),
+        (Some(Verdict::Reject), _) => t!(notifications.why_rejected),
+        (None, K::Waiting | K::Expiring) => t!(notifications.why_asked),
+        (None, K::Escalated) => t!(notifications.why_escalated),
+        (None, K::Commented) => t!(notifications.why_commented),
+        (None, K::Decided | K::Lapsed) => t!(notifications.why_reviewed),
     };
     Some(says.to_owned())
 }
@@ -53,15 +56,18 @@ pub fn why_notified(
 /// What a policy still needs that an approval can give, with its name. What only some can give comes before a number.
 fn need(request: &Request, approval: Approval, roster: &Roster) -> Option<String> {
     let person = roster.active(approval.of)?;
-    let whose =
-        if approval.is_delegated() { format!("{}'s approval", person.name) } else { "your approval".to_owned() };
+    let whose = if approval.is_delegated() {
+        t!(notifications.missing_approval_of, name = person.name)
+    } else {
+        t!(notifications.missing_your_approval).to_owned()
+    };
     let verdicts = request.verdicts(roster);
     let counts = |policy: &Policy| approval.eligibility(policy, request.requesters(), roster).holds();
     let open = request.enforced().map(|matched| &matched.policy).zip(&verdicts).filter(|(policy, _)| counts(policy));
     let needs = open.flat_map(|(policy, verdict)| verdict.missing.iter().map(move |missing| (policy, *missing)));
     let given = needs.filter_map(|(policy, missing)| Some((breadth(missing, person)?, policy, missing)));
     let (_, policy, missing) = given.min_by_key(|(breadth, ..)| *breadth)?;
-    Some(format!("{} needs {}", policy.template.name, more(missing, policy, person, &whose, roster)))
+    Some(t!(notifications.need, policy = policy.template.name, missing = more(missing, policy, person, &whose, roster)))
 }
 
 /// How many others can give what is missing, roughly; `None` where this member can't.
@@ -79,12 +85,12 @@ fn breadth(missing: Missing, member: &Member) -> Option<u8> {
 fn more(missing: Missing, policy: &Policy, member: &Member, whose: &str, roster: &Roster) -> String {
     match missing {
         Missing::User(_) => whose.to_owned(),
-        Missing::Team(id) => format!("1 more from {}", roster.team_name(id)),
-        Missing::Role(id) => format!("1 more from {}", a(roster.role_name(id))),
+        Missing::Team(id) => t!(notifications.missing_from_team, team = roster.team_name(id)),
+        Missing::Role(id) => t!(notifications.missing_from_role, role = a(roster.role_name(id))),
         Missing::Approvals(count) => match policy.template.approvers_in_words(roster) {
             Some(approvers) if approvers == member.name => whose.to_owned(),
-            Some(approvers) => format!("{count} more from {approvers}"),
-            None => count_of(count, "more approval"),
+            Some(approvers) => t!(notifications.missing_from_approvers, count, approvers),
+            None => t!(notifications.missing_approvals, count),
         },
         Missing::DistinctTeams(..) => missing.says(roster),
     }

@@ -91,10 +91,10 @@ impl Chain {
     pub fn check_head(&self, count: u64) -> Result<(), Fault> {
         let last = self.sequence;
         if last < count {
-            return Err(Fault::cut(last + 1, format!("the log ends at #{last}, but had {count} events")));
+            return Err(Fault::cut(last + 1, t!(audit.cut_early, last, count)));
         }
         if last > count {
-            let says = format!("The log has events up to #{last}, but only {count} were recorded");
+            let says = t!(audit.more_than_recorded, last, count);
             return Err(Fault::new(count + 1, FaultKind::Inserted, says));
         }
         Ok(())
@@ -147,24 +147,21 @@ impl Chain {
     fn compare(&self, checkpoint: &Checkpoint) -> Result<(), Fault> {
         let (here, signed) = (self.sequence, checkpoint.sequence);
         if checkpoint.organization != self.organization {
-            let says = format!("The checkpoint for #{signed} belongs to another organization");
+            let says = t!(audit.checkpoint_foreign, event = signed);
             return Err(Fault::new(signed, FaultKind::Foreign, says));
         }
         if signed > here {
             let missing = range(here + 1, signed);
-            let says = format!("A checkpoint signs #{signed}, but events before it are missing: {missing}");
+            let says = t!(audit.checkpoint_after_gap, event = signed, events = missing);
             return Err(Fault::new(here + 1, FaultKind::Missing, says));
         }
         if signed < here {
-            let says = format!("The checkpoint for #{signed} comes after #{here}");
+            let says = t!(audit.checkpoint_out_of_order, event = signed, here);
             return Err(Fault::new(signed, FaultKind::Reordered, says));
         }
         if checkpoint.hash != self.hash {
             let first = self.vouched.saturating_add(1).min(signed);
-            let says = format!(
-                "The log was rewritten. Up to #{signed}, it doesn't match the signed hash. The change is among {}",
-                range(first, signed)
-            );
+            let says = t!(audit.rewritten, event = signed, events = range(first, signed));
             return Err(Fault::new(first, FaultKind::CheckpointMismatch, says));
         }
         Ok(())

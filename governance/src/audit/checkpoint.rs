@@ -53,11 +53,11 @@ impl Checkpoint {
         let fault = |kind, says: String| Err(Fault::new(*sequence, kind, says));
         let expected = key.id();
         if *named != expected {
-            let says = format!("The checkpoint for #{sequence} is signed with key {named}, not with {expected}");
+            let says = t!(audit.checkpoint_other_key, event = sequence, key = named, expected);
             return fault(FaultKind::UnknownKey, says);
         }
         if !key.verifies(self.message().as_bytes(), &self.signature) {
-            let says = format!("The checkpoint for #{sequence} isn't signed by key {expected}, although it says so");
+            let says = t!(audit.checkpoint_not_signed, event = sequence, key = expected);
             return fault(FaultKind::ForgedCheckpoint, says);
         }
         Ok(())

@@ -53,7 +53,7 @@ pub struct Header {
 
 /// The text is no header.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the first line must be the header of an audit log export: {0}")]
+#[error("{}", t!(audit.header_missing, reason = .0))]
 pub struct BadHeader(String);
 
 impl Header {

@@ -22,7 +22,7 @@ impl Fault {
 
     /// The end is missing, from the event `missing` on. `why` goes on behind a colon.
     pub(super) fn cut(missing: u64, why: impl fmt::Display) -> Self {
-        Self::new(missing, FaultKind::Cut, format!("The first missing event is #{missing}: {why}"))
+        Self::new(missing, FaultKind::Cut, t!(audit.first_missing, event = missing, why))
     }
 }
 
@@ -76,25 +76,24 @@ impl FaultKind {
     /// What to look at next.
     pub const fn advice(self) -> &'static str {
         match self {
-            Self::Edited | Self::ForgedErasure => "Compare this event with an earlier export or a backup",
-            Self::Missing => "Look for the missing events in an earlier export or a backup",
-            Self::Inserted => "Find out who could write to the database. Earlier exports don't have this event",
-            Self::Reordered => "Compare the order of these events with an earlier export or a backup",
+            Self::Edited | Self::ForgedErasure => t!(audit.advice_edited),
+            Self::Missing => t!(audit.advice_missing),
+            Self::Inserted => t!(audit.advice_inserted),
+            Self::Reordered => t!(audit.advice_reordered),
             Self::Cut => {
-                "Look for the newer events in another export or a backup. Perhaps only this copy is incomplete"
+                t!(audit.advice_cut)
             }
             Self::ForgedCheckpoint => {
-                "Compare the key's id with the one that the server shows, from a source that you trust"
+                t!(audit.advice_forged_checkpoint)
             }
             Self::UnknownKey => {
-                "Find out whose key this is. If your server signed with it earlier, provide it too. Otherwise, someone \
-                 else signed this log"
+                t!(audit.advice_unknown_key)
             }
-            Self::CheckpointMismatch => "Compare the named events, one by one, with an earlier export or a backup",
+            Self::CheckpointMismatch => t!(audit.advice_checkpoint_mismatch),
             Self::Foreign => {
-                "Find out how an event of another organization came here. That organization's log can lack it"
+                t!(audit.advice_foreign)
             }
-            Self::Unreadable => "Export the log again, and compare it with this file",
+            Self::Unreadable => t!(audit.advice_unreadable),
         }
     }
 }
@@ -107,5 +106,5 @@ impl fmt::Display for FaultKind {
 
 /// "#5", "#5 to #9".
 pub fn range(first: u64, last: u64) -> String {
-    if first == last { format!("#{first}") } else { format!("#{first} to #{last}") }
+    if first == last { format!("#{first}") } else { t!(audit.range, first, last) }
 }

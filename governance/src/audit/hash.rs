@@ -33,7 +33,7 @@ pub fn salted(salt: Hash, words: &[u8]) -> Hash {
 
 /// The text is no hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("must be 64 lower-case hexadecimal digits")]
+#[error("{}", t!(audit.hash_invalid))]
 pub struct BadHash;
 
 impl FromStr for Hash {
@@ -75,7 +75,7 @@ impl<'de> Deserialize<'de> for Hash {
         impl Visitor<'_> for Digits {
             type Value = Hash;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("64 lower-case hexadecimal digits")
+                f.write_str(t!(audit.hash_expected))
             }
             fn visit_str<E: Error>(self, text: &str) -> Result<Hash, E> {
                 text.parse().map_err(E::custom)

@@ -7,7 +7,7 @@ use serde::de::{Error, Visitor};
 use serde::{Deserializer, Serializer};
 use std::fmt;
 
-const FORM: &str = "a time such as 2026-01-07T12:00:00.000000Z";
+const FORM: &str = t!(audit.time_expected);
 
 /// An instant as text; what is finer than a microsecond is left away.
 pub fn text(at: &Timestamp) -> String {
@@ -45,7 +45,7 @@ pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timesta
             f.write_str(FORM)
         }
         fn visit_str<E: Error>(self, text: &str) -> Result<Timestamp, E> {
-            parse(text).ok_or_else(|| E::custom(format!("expected {FORM}")))
+            parse(text).ok_or_else(|| E::custom(t!(audit.time_invalid, expected = FORM)))
         }
     }
     deserializer.deserialize_str(Text)

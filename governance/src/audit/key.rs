@@ -71,7 +71,7 @@ impl fmt::Display for PublicKey {
 
 /// The text is no Ed25519 public key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("must be an Ed25519 public key as PEM, from `-----BEGIN PUBLIC KEY-----` on")]
+#[error("{}", t!(audit.key_invalid))]
 pub struct BadKey;
 
 impl FromStr for PublicKey {
@@ -119,7 +119,7 @@ impl FromStr for KeyId {
     type Err = &'static str;
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let mut bytes = [0; 8];
-        hex::decode_to_slice(text, &mut bytes).map_err(|_| "must be 16 hexadecimal digits")?;
+        hex::decode_to_slice(text, &mut bytes).map_err(|_| t!(audit.key_id_invalid))?;
         Ok(Self(bytes))
     }
 }
@@ -158,7 +158,7 @@ impl FromStr for Signature {
     type Err = &'static str;
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let bytes = STANDARD.decode(text).ok().and_then(|bytes| bytes.try_into().ok());
-        bytes.map(Self).ok_or("must be 64 bytes in base64")
+        bytes.map(Self).ok_or(t!(audit.signature_invalid))
     }
 }
 

@@ -37,11 +37,11 @@ impl Keys {
     pub fn verify_erasure(&self, entry: &Entry) -> Result<(), Fault> {
         let Seal::Erased(erasure) = &entry.seal else { return Ok(()) };
         let sequence = entry.sequence;
-        let key = self.named(erasure.key, sequence, "The erasure in")?;
+        let key = self.named(erasure.key, sequence, t!(audit.signed_erasure))?;
         if key.verifies(entry.statement(erasure.left).as_bytes(), &erasure.signature) {
             return Ok(());
         }
-        let says = format!("The words of #{sequence} were replaced, but key {} didn't sign that", erasure.key);
+        let says = t!(audit.erasure_not_signed, event = sequence, key = erasure.key);
         Err(Fault::new(sequence, FaultKind::ForgedErasure, says))
     }
 
@@ -56,16 +56,15 @@ impl Keys {
     }
 
     fn of(&self, checkpoint: &Checkpoint) -> Result<&PublicKey, Fault> {
-        self.named(checkpoint.key, checkpoint.sequence, "The checkpoint for")
+        self.named(checkpoint.key, checkpoint.sequence, t!(audit.signed_checkpoint))
     }
 
     /// The key with which `what` is signed: "The checkpoint for" an event.
     fn named(&self, key: KeyId, sequence: u64, what: &str) -> Result<&PublicKey, Fault> {
         self.0.get(&key).ok_or_else(|| {
             let known: Vec<String> = self.ids().map(|id| id.to_string()).collect();
-            let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
-            let says =
-                format!("{what} #{sequence} is signed with key {key}, which isn't one of the given keys ({known})");
+            let known = if known.is_empty() { t!(audit.no_known_keys).to_owned() } else { known.join(", ") };
+            let says = t!(audit.unknown_key, signed = what, event = sequence, key, known);
             Fault::new(sequence, FaultKind::UnknownKey, says)
         })
     }

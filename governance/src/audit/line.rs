@@ -39,7 +39,7 @@ impl Omitted {
         if (1..=MOST_DIGESTS).contains(&count) {
             return Ok(self);
         }
-        Err(format!("a line must have 1 to {MOST_DIGESTS} digests, not {count}"))
+        Err(t!(audit.digests_out_of_range, max = MOST_DIGESTS, count))
     }
 }
 
@@ -112,7 +112,7 @@ impl Members {
             Self { omitted: None, checkpoint: None, .. } => self.event(),
             Self { omitted: Some(run), checkpoint: None, .. } if bare => run.checked().map(Line::Omitted),
             Self { checkpoint: Some(checkpoint), omitted: None, .. } if bare => Ok(Line::Checkpoint(checkpoint)),
-            Self { .. } => Err("several lines in one".to_owned()),
+            Self { .. } => Err(t!(audit.several_lines).to_owned()),
         }
     }
 
@@ -167,12 +167,12 @@ impl Members {
             (Some(2), Some(salt), None) => Ok(Seal::Salted(salt)),
             (None, None, Some(erasure @ Erasure { left: Left::Digest(_), .. }))
             | (Some(2), None, Some(erasure @ Erasure { left: Left::Words(_), .. })) => Ok(Seal::Erased(erasure)),
-            (Some(3..), ..) => Err("this event's version is newer than this program".to_owned()),
-            _ => Err("`version`, `salt` and `erased` don't belong together".to_owned()),
+            (Some(3..), ..) => Err(t!(audit.version_too_new).to_owned()),
+            _ => Err(t!(audit.seal_mismatch).to_owned()),
         }
     }
 }
 
 fn needed<T>(member: Option<T>, name: &str) -> Result<T, String> {
-    member.ok_or_else(|| format!("`{name}` is missing"))
+    member.ok_or_else(|| t!(audit.field_missing, name))
 }

@@ -14,7 +14,7 @@ use super::hash::{Hash, link};
 pub fn name(chain: &Chain, rows: &[Row]) -> Fault {
     let next = chain.sequence() + 1;
     let Some(((entry, hash), rest)) = rows.split_first() else {
-        return Fault::cut(next, "the log ends before it");
+        return Fault::cut(next, t!(audit.cut_before));
     };
     let misfit = Misfit { chain, next, entry, hash: *hash, rest };
     let rules = [
@@ -49,7 +49,7 @@ impl Misfit<'_> {
     fn foreign(&self) -> Option<Fault> {
         let Self { next, entry, .. } = self;
         let foreign = entry.organization != self.chain.organization();
-        let says = || format!("In place of #{next} is an event of organization {}", entry.organization);
+        let says = || t!(audit.foreign_event, event = next, organization = entry.organization);
         foreign.then(|| Fault::new(*next, FaultKind::Foreign, says()))
     }
 
@@ -57,7 +57,7 @@ impl Misfit<'_> {
     fn renumbered(&self) -> Option<Fault> {
         let Self { next, entry, .. } = self;
         let fits = after(self.chain.hash(), entry, *next) == self.hash;
-        fits.then(|| Fault::new(*next, FaultKind::Edited, format!("#{next} was renumbered to #{}", entry.sequence)))
+        fits.then(|| Fault::new(*next, FaultKind::Edited, t!(audit.renumbered, event = next, number = entry.sequence)))
     }
 
     /// It fits at an earlier place: it is a copy of what stands there, or that was put in before it.
@@ -66,9 +66,9 @@ impl Misfit<'_> {
         let fits = |(at, before, _): &(u64, Hash, Hash)| after(*before, self.entry, *at) == self.hash;
         let (at, _, stands) = self.chain.places_before().find(fits)?;
         if stands == self.hash {
-            return self.fault(FaultKind::Inserted, format!("In place of #{next} is a copy of #{at}"));
+            return self.fault(FaultKind::Inserted, t!(audit.copy, event = next, original = at));
         }
-        let says = format!("{} inserted before the original #{at}, with new hashes", were(at, next - 1));
+        let says = t!(audit.inserted_with_hashes, count = next - at, events = range(at, next - 1), original = at);
         Some(Fault::new(at, FaultKind::Inserted, says))
     }
 
@@ -79,18 +79,16 @@ impl Misfit<'_> {
         let found = rest.iter().position(|row| [row.1, *hash].contains(&here(row)))?;
         let (true_one, others) = rest.get(found..)?.split_first()?;
         if here(true_one) != true_one.1 {
-            let says = format!("#{next} was swapped with another event, {} further on", places(found + 1));
+            let says = t!(audit.swapped, event = next, count = found + 1);
             return self.fault(FaultKind::Reordered, says);
         }
         let claims_later = entry.sequence > *next && true_one.0.sequence == *next;
         if claims_later || self.fits_after(true_one, others) {
-            let says = format!("#{next} was moved {} further on, behind newer events", places(found + 1));
+            let says = t!(audit.moved, event = next, count = found + 1);
             return self.fault(FaultKind::Reordered, says);
         }
-        self.fault(
-            FaultKind::Inserted,
-            format!("{} inserted before the original #{next}", were(*next, next + found as u64)),
-        )
+        let events = range(*next, next + found as u64);
+        self.fault(FaultKind::Inserted, t!(audit.inserted, count = found + 1, events, original = next))
     }
 
     /// Whether it belongs after the row of this place, or after one of those that follow that.
@@ -113,8 +111,7 @@ impl Misfit<'_> {
     fn gap(&self) -> Option<Fault> {
         let Self { next, entry, .. } = self;
         let last = entry.sequence.checked_sub(1).filter(|last| last >= next)?;
-        let are = if last == *next { "is" } else { "are" };
-        self.fault(FaultKind::Missing, format!("{} {are} missing", range(*next, last)))
+        self.fault(FaultKind::Missing, t!(audit.missing, count = entry.sequence - next, events = range(*next, last)))
     }
 
     /// Its number is an earlier one.
@@ -123,7 +120,7 @@ impl Misfit<'_> {
         if entry.sequence >= *next {
             return None;
         }
-        self.fault(FaultKind::Inserted, format!("In place of #{next} is a second #{}", entry.sequence))
+        self.fault(FaultKind::Inserted, t!(audit.second, event = next, number = entry.sequence))
     }
 
     /// The next one follows from it once its number is made larger: events before them were deleted,
@@ -132,9 +129,8 @@ impl Misfit<'_> {
         let (second, hash) = self.rest.first()?;
         let fits = |by: &u64| after(self.hash, second, second.sequence.saturating_add(*by)) == *hash;
         let by = (1..=LOOK_AHEAD as u64).find(fits)?;
-        let are = if by == 1 { "is" } else { "are" };
-        let missing = range(self.next, self.next + by - 1);
-        self.fault(FaultKind::Missing, format!("{missing} {are} missing, and later events were renumbered"))
+        let events = range(self.next, self.next + by - 1);
+        self.fault(FaultKind::Missing, t!(audit.missing_and_renumbered, count = by, events))
     }
 
     /// The next one follows from the hash that its content gives.
@@ -143,7 +139,7 @@ impl Misfit<'_> {
         let own = after(self.chain.hash(), self.entry, self.entry.sequence);
         let fits = after(own, second, second.sequence) == *hash;
         fits.then(|| {
-            let says = format!("The stored hash of #{} was changed, but not the event itself", self.next);
+            let says = t!(audit.hash_changed, event = self.next);
             Fault::new(self.next, FaultKind::Edited, says)
         })
     }
@@ -152,9 +148,8 @@ impl Misfit<'_> {
     fn edited(&self) -> Fault {
         let next = self.next;
         let says = match self.chain.unseen() {
-            0 => format!("#{next} was changed: it doesn't match its hash"),
-            1 => format!("#{next} was changed, or the filtered-out event before it"),
-            unseen => format!("#{next} was changed, or one of the {unseen} filtered-out events before it"),
+            0 => t!(audit.changed, event = next),
+            count => t!(audit.changed_or_earlier, event = next, count),
         };
         Fault::new(next, FaultKind::Edited, says)
     }
@@ -166,14 +161,4 @@ fn after(before: Hash, entry: &Entry, sequence: u64) -> Hash {
         return link(before, entry.digest());
     }
     link(before, Entry { sequence, ..entry.clone() }.digest())
-}
-
-/// "#5 was", "#5 to #9 were".
-fn were(first: u64, last: u64) -> String {
-    format!("{} {}", range(first, last), if first == last { "was" } else { "were" })
-}
-
-/// "1 place", "3 places".
-fn places(count: usize) -> String {
-    format!("{count} place{}", if count == 1 { "" } else { "s" })
 }

@@ -63,7 +63,7 @@ impl TryFrom<Members> for Erasure {
         let left = match (digest, words) {
             (Some(digest), None) => Left::Digest(digest),
             (None, Some(words)) => Left::Words(words),
-            _ => return Err("an erasure must have either `digest` or `words`"),
+            _ => return Err(t!(audit.erasure_invalid)),
         };
         Ok(Self { left, key, signature })
     }

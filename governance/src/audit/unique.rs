@@ -25,7 +25,7 @@ impl<'de> Visitor<'de> for Unique {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a JSON value")
+        f.write_str(t!(audit.json_expected))
     }
 
     fn visit_unit<E: Error>(self) -> Result<Value, E> {
@@ -45,7 +45,7 @@ impl<'de> Visitor<'de> for Unique {
     }
 
     fn visit_f64<E: Error>(self, value: f64) -> Result<Value, E> {
-        Number::from_f64(value).map(Value::Number).ok_or_else(|| E::custom("a number that JSON can't hold"))
+        Number::from_f64(value).map(Value::Number).ok_or_else(|| E::custom(t!(audit.number_invalid)))
     }
 
     fn visit_str<E: Error>(self, value: &str) -> Result<Value, E> {
@@ -68,7 +68,7 @@ impl<'de> Visitor<'de> for Unique {
         let mut object = Map::new();
         while let Some(name) = members.next_key::<String>()? {
             if object.contains_key(&name) {
-                return Err(A::Error::custom(format!("`{name}` appears twice")));
+                return Err(A::Error::custom(t!(audit.field_twice, name)));
             }
             object.insert(name, members.next_value_seed(self)?);
         }

@@ -154,14 +154,10 @@ impl Verifier {
         let next = self.chain.sequence() + 1;
         if run.sequence > next {
             let missing = range(next, run.sequence - 1);
-            return Err(Fault::new(
-                next,
-                FaultKind::Missing,
-                format!("The export has neither events nor hashes for {missing}"),
-            ));
+            return Err(Fault::new(next, FaultKind::Missing, t!(audit.export_lacks, events = missing)));
         }
         if run.sequence < next {
-            let says = format!("In place of #{next} are hashes from #{} on", run.sequence);
+            let says = t!(audit.hashes_out_of_place, event = next, first = run.sequence);
             return Err(Fault::new(run.sequence, FaultKind::Inserted, says));
         }
         for digest in &run.digests {
@@ -200,7 +196,7 @@ impl Verifier {
         if here < last {
             return Ok(());
         }
-        let says = format!("The export goes on after #{last}, the newest event");
+        let says = t!(audit.export_goes_on, last);
         Err(Fault::new(last + 1, FaultKind::Inserted, says))
     }
 
@@ -211,9 +207,9 @@ impl Verifier {
     fn unreadable(&self, bad: &BadLine) -> Fault {
         let (line, after) = (self.lines, self.chain.sequence());
         if bad.cut {
-            return Fault::cut(after + 1, format!("line {line}, after #{after}, is cut off"));
+            return Fault::cut(after + 1, t!(audit.cut_line, line, after));
         }
-        let says = format!("Line {line}, after #{after}, can't be read: {bad}");
+        let says = t!(audit.line_unreadable, line, after, reason = bad);
         Fault::new(after + 1, FaultKind::Unreadable, says)
     }
 }
@@ -223,7 +219,7 @@ fn same_organization(checkpoint: &Checkpoint, organization: OrganizationId) -> R
         return Ok(());
     }
     let (at, other) = (checkpoint.sequence, checkpoint.organization);
-    let says = format!("The checkpoint for #{at} belongs to organization {other}, but the export to {organization}");
+    let says = t!(audit.checkpoint_foreign_to_export, event = at, other, organization);
     Err(Fault::new(at, FaultKind::Foreign, says))
 }
 
@@ -232,11 +228,11 @@ fn same_organization(checkpoint: &Checkpoint, organization: OrganizationId) -> R
 fn begins(first: u64, previous: Hash, head: &Checkpoint) -> Result<(), Fault> {
     let fits = |before: &u64| *before <= head.sequence && head.sequence <= EXACT;
     let Some(before) = first.checked_sub(1).filter(fits) else {
-        let says = format!("The header begins at #{first}, but its head is #{}", head.sequence);
+        let says = t!(audit.header_head_differs, first, head = head.sequence);
         return Err(Fault::new(first, FaultKind::Unreadable, says));
     };
     if before == 0 && previous != Hash::GENESIS {
-        let says = "The header has a hash before #1, but nothing comes before it";
+        let says = t!(audit.header_hash_before_first);
         return Err(Fault::new(first, FaultKind::Edited, says));
     }
     Ok(())
@@ -249,5 +245,5 @@ fn reaches(witnesses: &[Checkpoint], head: &Checkpoint) -> Result<(), Fault> {
         return Ok(());
     }
     let last = head.sequence;
-    Err(Fault::cut(last + 1, format!("the log ends at #{last}, but a checkpoint saved elsewhere signs #{latest}")))
+    Err(Fault::cut(last + 1, t!(audit.cut_before_checkpoint, last, latest)))
 }

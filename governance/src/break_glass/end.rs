@@ -50,6 +50,7 @@ impl Session {
             return None;
         }
         let holder = roster.member_name(self.holder).to_owned();
+        // Erasure recognizes these words in stored events, so they stay in the code.
         let because = match roster.active(self.holder) {
             None => format!("{holder} was deactivated"),
             Some(_) => format!("{holder} lost the permission {}", Permission::BreakGlassInitiate.key()),

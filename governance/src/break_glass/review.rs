@@ -43,7 +43,7 @@ impl FollowUp {
     /// What is wrong with the day, for the field that names it.
     pub fn due_ahead(due: NaiveDate, zone: Tz, at: Timestamp) -> Result<(), String> {
         let today = at.with_timezone(&zone).date_naive();
-        if due < today { Err(format!("must be today, {today}, or later")) } else { Ok(()) }
+        if due < today { Err(t!(break_glass.due_in_past, today)) } else { Ok(()) }
     }
 
     /// Whether a member may report it as done: its owner, or who may review.

@@ -27,17 +27,17 @@ impl NewSession {
     pub fn check(&self, limits: &Limits) -> Result<(), FieldErrors> {
         let mut errors = FieldErrors::default();
         if self.grant.actions.is_empty() {
-            errors.add("actions", "choose at least one action");
+            errors.add("actions", t!(break_glass.choose_action));
         }
         if self.grant.actions.contains(&Action::BreakGlassInitiate) {
-            errors.add("actions", "can't include break_glass.initiate, because sessions can't be extended");
+            errors.add("actions", t!(break_glass.cannot_extend));
         }
         if self.grant.scope.is_empty() {
-            errors.add("scope", "choose the organization, or at least one project, environment or cluster");
+            errors.add("scope", t!(break_glass.choose_scope));
         }
         if self.length < limits.shortest || self.length > limits.longest {
             let (least, most) = (limits.shortest.num_minutes(), limits.longest.num_minutes());
-            errors.add("minutes", format!("must be from {least} to {most} minutes"));
+            errors.add("minutes", t!(break_glass.minutes_out_of_range, min = least, max = most));
         }
         errors.or(())
     }

@@ -34,7 +34,7 @@ pub(super) struct Reviewed {
 /// The cases of a document. One with a name that nothing bears goes to `errors`.
 pub(super) fn all(document: &Document, facts: &Facts, errors: &mut Vec<Found>) -> Vec<Case> {
     if document.cases.is_empty() {
-        errors.push(Found::new(Path::of("cases"), "must have at least one case"));
+        errors.push(Found::new(Path::of("cases"), t!(policy_tests.no_cases)));
     }
     let numbered = document.cases.iter().enumerate();
     numbered.filter_map(|(number, entry)| case(number, entry, document, facts, errors)).collect()
@@ -85,7 +85,7 @@ fn member(text: &str, path: &Path, facts: &Facts, errors: &mut Vec<Found>) -> Op
     let found = facts.roster.find_member(text).map(|member| member.id);
     if found.is_none() {
         let known = facts.roster.members().map(|member| member.name.clone());
-        errors.push(Found::new(path.clone(), unknown("member", text, known)));
+        errors.push(Found::new(path.clone(), unknown(t!(policy_files.noun_member), text, known)));
     }
     found
 }
@@ -98,10 +98,14 @@ fn target(entry: &TargetEntry, directory: &Directory) -> Result<Target, (&'stati
         target.project = Some(project.id);
     }
     if let Some(text) = &entry.environment {
-        let project = target.project.ok_or_else(|| ("environment", "needs a project, too".to_owned()))?;
+        let project =
+            target.project.ok_or_else(|| ("environment", t!(policy_tests.environment_needs_project).to_owned()))?;
         let found = directory.find_environment(Some(project), text).ok_or_else(|| {
             let here = directory.environments().filter(|environment| environment.project == project);
-            ("environment", unknown("environment", text, here.map(|environment| environment.name.clone())))
+            (
+                "environment",
+                unknown(t!(policy_files.noun_environment), text, here.map(|environment| environment.name.clone())),
+            )
         })?;
         target.environment = Some(found.id);
     }
@@ -148,7 +152,7 @@ fn check_expected(expect: &Expect, path: &Path, document: &Document, errors: &mu
             errors.push(Found::new(path.key(key), unknown(noun, name, known.iter().cloned())));
         }
     };
-    check("policies", "policy", &expect.policies, &policies);
-    check("unsatisfied", "policy", &expect.unsatisfied, &policies);
-    check("eligible", "member", &expect.eligible, &members);
+    check("policies", t!(policy_files.noun_policy), &expect.policies, &policies);
+    check("unsatisfied", t!(policy_files.noun_policy), &expect.unsatisfied, &policies);
+    check("eligible", t!(policy_files.noun_member), &expect.eligible, &members);
 }

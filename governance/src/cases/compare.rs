@@ -99,9 +99,9 @@ fn received_as(received: &Result<(), Refusal>) -> String {
 fn not_opened(refusal: &Refusal) -> String {
     match refusal {
         Refusal::Violations(violations) => {
-            format!(
-                "blocked: {}",
-                codes(violations).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>().join(", ")
+            t!(
+                policy_tests.blocked,
+                violations = codes(violations).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>().join(", ")
             )
         }
         other => other.to_string(),

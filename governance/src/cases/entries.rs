@@ -33,7 +33,7 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for EntriesVisitor<T> {
     type Value = Entries<T>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a mapping from names to entries")
+        f.write_str(t!(policy_tests.expected_entries))
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
@@ -59,12 +59,12 @@ impl Visitor<'_> for Name {
     type Value = String;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a name")
+        f.write_str(t!(policy_tests.expected_name))
     }
 
     fn visit_str<E: Error>(self, name: &str) -> Result<String, E> {
         if name.is_empty() || name.trim() != name {
-            return Err(E::custom("a name must not be empty, nor begin or end with a space"));
+            return Err(E::custom(t!(policy_tests.name_invalid)));
         }
         Ok(name.to_owned())
     }

@@ -208,7 +208,7 @@ impl<'de> Visitor<'de> for FrozenVisitor {
     type Value = Frozen;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("true, false, or a mapping with a reason")
+        f.write_str(t!(policy_tests.expected_freeze))
     }
 
     fn visit_bool<E: Error>(self, frozen: bool) -> Result<Frozen, E> {
@@ -232,7 +232,7 @@ impl<'de> Visitor<'de> for FrozenVisitor {
 }
 
 fn instant<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timestamp, D::Error> {
-    parsed(deserializer, "an RFC 3339 time, such as 2026-01-05T17:00:00Z", |text| {
+    parsed(deserializer, t!(policy_tests.expected_time), |text| {
         DateTime::parse_from_rfc3339(text).ok().map(|at| at.with_timezone(&Utc))
     })
 }
@@ -256,7 +256,8 @@ fn parsed<'de, D: Deserializer<'de>, T>(
             f.write_str(self.0)
         }
         fn visit_str<E: Error>(self, text: &str) -> Result<T, E> {
-            (self.1)(text.trim()).ok_or_else(|| E::custom(format_args!("`{text}` isn't {}", self.0)))
+            (self.1)(text.trim())
+                .ok_or_else(|| E::custom(format_args!("{}", t!(policy_tests.not_as_expected, text, expected = self.0))))
         }
     }
     deserializer.deserialize_str(Text(allowed, parse))

@@ -83,7 +83,7 @@ impl Found {
 pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
     let mut report = Report::default();
     let mut problems = Vec::new();
-    let empty = "the file is empty. A policy test file has at least one document with `cases`";
+    let empty = t!(policy_tests.empty);
     for read in documents::<Document>(text, empty).map_err(|problem| vec![problem])? {
         let (number, document) = (read.number, read.value);
         let mut errors = Vec::new();

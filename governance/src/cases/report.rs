@@ -59,7 +59,7 @@ impl fmt::Display for Shown {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Word(word) => f.write_str(word),
-            Self::List(words) if words.is_empty() => f.write_str("none"),
+            Self::List(words) if words.is_empty() => f.write_str(t!(policy_tests.none)),
             Self::List(words) => f.write_str(&words.join(", ")),
         }
     }

@@ -31,7 +31,9 @@ impl Why<'_> {
     pub(super) fn state(&self) -> Vec<String> {
         match self.came.opened.as_ref().map(|request| &request.state) {
             Err(_) => self.gate(),
-            Ok(State::Rejected { by, .. }) => vec![format!("rejected by {}", self.facts.roster.member_name(*by))],
+            Ok(State::Rejected { by, .. }) => {
+                vec![t!(policy_tests.rejected_by, name = self.facts.roster.member_name(*by))]
+            }
             Ok(_) if self.verdicts.is_empty() => self.gate(),
             Ok(_) => self.verdicts.iter().map(|(name, verdict)| self.needs(name, verdict)).collect(),
         }
@@ -51,7 +53,7 @@ impl Why<'_> {
     pub(super) fn missing(&self, name: &str) -> Vec<String> {
         match self.verdicts.iter().find(|(other, _)| other == name) {
             Some((_, verdict)) => vec![self.needs(name, verdict)],
-            None => vec![format!("{name} doesn't apply to this request")],
+            None => vec![t!(policy_tests.policy_does_not_apply, policy = name)],
         }
     }
 
@@ -70,9 +72,11 @@ impl Why<'_> {
                 let policy = &matched.policy.template.name;
                 match eligibility(&matched.policy, member.id, Some(self.case.input.requester), roster) {
                     Eligibility::Eligible(ground) => {
-                        format!("{name} can approve for {policy}: {}", ground.says(roster))
+                        t!(policy_tests.can_approve, name, policy, reason = ground.says(roster))
                     }
-                    Eligibility::NotEligible(bar) => format!("{name} can't approve for {policy}: {}", barred(bar)),
+                    Eligibility::NotEligible(bar) => {
+                        t!(policy_tests.cannot_approve, name, policy, reason = barred(bar))
+                    }
                 }
             })
             .collect()
@@ -81,8 +85,8 @@ impl Why<'_> {
     fn needs(&self, name: &str, verdict: &PolicyVerdict) -> String {
         let policy = self.facts.policies.policy(verdict.policy);
         match policy.and_then(|policy| verdict.needs(policy, &self.facts.roster)) {
-            Some(needs) => format!("{name} needs {needs}"),
-            None => format!("{name} is satisfied"),
+            Some(needs) => t!(policy_tests.policy_needs, policy = name, missing = needs),
+            None => t!(policy_tests.policy_satisfied, policy = name),
         }
     }
 }
@@ -99,10 +103,10 @@ fn reasons(finding: &Finding) -> String {
 /// A bar as it is told of somebody else.
 const fn barred(bar: Bar) -> &'static str {
     match bar {
-        Bar::Requester => "opened the request",
-        Bar::Inactive => "is deactivated",
-        Bar::NotNamed => "isn't among its approvers",
-        Bar::MayNotReview => "can't review requests",
-        Bar::Delegate => "approves for someone else",
+        Bar::Requester => t!(requests.bar_requester),
+        Bar::Inactive => t!(requests.bar_deactivated),
+        Bar::NotNamed => t!(policy_tests.bar_not_named),
+        Bar::MayNotReview => t!(requests.bar_cannot_review),
+        Bar::Delegate => t!(policy_tests.bar_delegate),
     }
 }

@@ -12,8 +12,7 @@ use crate::resources::Target;
 impl Edit<'_> {
     pub(super) fn create_action(&mut self, action: &CustomAction) -> Result<ChangeEvent, Obstacle> {
         if let Some(known) = self.actions.own(action.definition.action) {
-            let says =
-                if known.archived { "is archived. Restore that action instead" } else { "another action has this key" };
+            let says = if known.archived { t!(actions.key_archived) } else { t!(actions.key_taken) };
             return Err(Obstacle::Field("key", says.to_owned()));
         }
         Ok(self.put_action(action.clone(), Happening::ActionCreated))
@@ -24,8 +23,7 @@ impl Edit<'_> {
         let before = self.own_action(to.definition.action)?.clone();
         let after = CustomAction { archived: before.archived, ..to.clone() };
         if before.digest() != base {
-            let says = "in the meantime. Check it before you change it";
-            return Err(Obstacle::Conflict(format!("someone else changed {} {says}", after.definition.action)));
+            return Err(Obstacle::Conflict(t!(actions.changed_meanwhile, action = after.definition.action)));
         }
         let differences = differences(&before, &after);
         if differences.is_empty() {
@@ -42,8 +40,7 @@ impl Edit<'_> {
             return Ok(None);
         }
         if let Some(policy) = self.set.by_name().into_iter().find(|policy| names_action(&policy.template, action)) {
-            let says = "Remove it from that policy first";
-            return Err(Obstacle::Conflict(format!("{} names {action}. {says}", policy.template.name)));
+            return Err(Obstacle::Conflict(t!(actions.named_by_policy, policy = policy.template.name, action)));
         }
         Ok(Some(self.put_action(CustomAction { archived: true, ..before }, Happening::ActionArchived)))
     }
@@ -75,27 +72,28 @@ impl Edit<'_> {
     fn own_action(&self, action: Action) -> Result<&CustomAction, Obstacle> {
         match (action, self.actions.own(action)) {
             (_, Some(own)) => Ok(own),
-            (Action::Custom(_), None) => Err(Obstacle::Gone("action")),
-            (built_in, None) => Err(Obstacle::Conflict(format!("{built_in} is built in and can't be changed"))),
+            (Action::Custom(_), None) => Err(Obstacle::Gone(t!(policy_changes.gone_action))),
+            (built_in, None) => Err(Obstacle::Conflict(t!(actions.built_in_is_fixed, action = built_in))),
         }
     }
 
     /// That nothing gets around a policy or a freeze by another meaning of an action.
     fn keeps_its_gates(&self, before: &Definition, after: &Definition) -> Result<(), Obstacle> {
         if let Some(loss) = self.set.lost_by(after, self.directory) {
-            return Err(Obstacle::Conflict(format!(
-                "after this change, requests for {} could get around {} at {}, and its policies are protected. Change \
-                 that policy first",
-                after.action, loss.policy, loss.target
+            return Err(Obstacle::Conflict(t!(
+                actions.gets_around_policy,
+                action = after.action,
+                policy = loss.policy,
+                target = loss.target
             )));
         }
         let lifted = before.blocked_by_freeze && !after.blocked_by_freeze;
         let frozen = self.directory.environments().find(|environment| lifted && environment.freeze.is_some());
         match frozen {
-            Some(environment) => Err(Obstacle::Conflict(format!(
-                "{} is frozen, which blocks {}. Unfreeze it first",
-                self.directory.name(&Target::of(environment)),
-                after.action
+            Some(environment) => Err(Obstacle::Conflict(t!(
+                actions.blocked_by_freeze,
+                environment = self.directory.name(&Target::of(environment)),
+                action = after.action
             ))),
             None => Ok(()),
         }
@@ -114,53 +112,57 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
         (was != is).then(|| (FieldChange { field: name.to_owned(), was, is }, says))
     };
     let word = |name: &str, was: &str, is: &str| {
-        let says = format!("changed the {} from {was} to {is}", name.to_lowercase());
+        let says = t!(actions.changed_field, field = name.to_lowercase(), old = was, new = is);
         field(name, capital(was), capital(is), says)
     };
     let description = |definition: &Definition| match &*definition.description {
-        "" => "None".to_owned(),
+        "" => t!(actions.no_description).to_owned(),
         text => text.to_owned(),
     };
-    let frozen = |definition: &Definition| if definition.blocked_by_freeze { "Blocked" } else { "Allowed" }.to_owned();
+    let frozen = |definition: &Definition| {
+        if definition.blocked_by_freeze { t!(actions.freeze_blocked) } else { t!(actions.freeze_allowed) }.to_owned()
+    };
     let newer = |definition: &Definition| {
-        if definition.replaces_older { "Replace older ones" } else { "Leave older ones open" }
+        if definition.replaces_older { t!(actions.newer_replace) } else { t!(actions.newer_leave_open) }
     };
     let (schema_was, schema_is, schema_says) = match (&before.payload_schema, &after.payload_schema) {
-        (None, Some(_)) => ("None", "Required", "added a payload schema"),
-        (Some(_), None) => ("Required", "None", "removed the payload schema"),
+        (None, Some(_)) => (t!(actions.schema_none), t!(actions.schema_required), t!(actions.added_schema)),
+        (Some(_), None) => (t!(actions.schema_required), t!(actions.schema_none), t!(actions.removed_schema)),
         (was, is) if was == is => ("", "", ""),
-        _ => ("Old schema", "New schema", "changed the payload schema"),
+        _ => (t!(actions.schema_old), t!(actions.schema_new), t!(actions.changed_schema)),
     };
     let parts = [
         field(
-            "Name",
+            t!(actions.field_name),
             old.name.to_string(),
             new.name.to_string(),
-            format!("renamed the action from {} to {}", old.name, new.name),
+            t!(actions.renamed, old = old.name, new = new.name),
         ),
-        word("Verb", &old.verb, &new.verb),
-        field("Description", description(old), description(new), "changed the description".to_owned()),
-        word("Risk", old.risk.word(), new.risk.word()),
-        word("Targets", &targets(old), &targets(new)),
-        word("Type", old.kind.word(), new.kind.word()),
+        word(t!(actions.field_verb), &old.verb, &new.verb),
         field(
-            "During a freeze",
+            t!(actions.field_description),
+            description(old),
+            description(new),
+            t!(actions.changed_description).to_owned(),
+        ),
+        word(t!(actions.field_risk), old.risk.word(), new.risk.word()),
+        word(t!(actions.field_targets), &targets(old), &targets(new)),
+        word(t!(actions.field_type), old.kind.word(), new.kind.word()),
+        field(
+            t!(actions.field_freeze),
             frozen(old),
             frozen(new),
-            if new.blocked_by_freeze { "let freezes block it" } else { "let it run during freezes" }.to_owned(),
+            if new.blocked_by_freeze { t!(actions.let_freezes_block) } else { t!(actions.let_run_in_freezes) }
+                .to_owned(),
         ),
         field(
-            "Newer requests",
+            t!(actions.field_newer),
             newer(old).to_owned(),
             newer(new).to_owned(),
-            if new.replaces_older {
-                "let newer requests replace older ones"
-            } else {
-                "let newer requests leave older ones open"
-            }
-            .to_owned(),
+            if new.replaces_older { t!(actions.let_newer_replace) } else { t!(actions.let_newer_leave_open) }
+                .to_owned(),
         ),
-        field("Payload schema", schema_was.to_owned(), schema_is.to_owned(), schema_says.to_owned()),
+        field(t!(actions.field_schema), schema_was.to_owned(), schema_is.to_owned(), schema_says.to_owned()),
     ];
     parts.into_iter().flatten().collect()
 }
@@ -168,11 +170,11 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
 /// A new action in a few sentences: "High risk. Target: environment. Blocked during a freeze."
 pub(crate) fn sentence(action: &CustomAction) -> String {
     let CustomAction { definition, payload_schema, .. } = action;
-    let mut says = format!("{} risk. Target: {}.", capital(definition.risk.word()), targets(definition));
+    let mut says = t!(actions.summary, risk = capital(definition.risk.word()), targets = targets(definition));
     let more = [
-        (definition.blocked_by_freeze, " Blocked during a freeze."),
-        (definition.replaces_older, " Newer requests replace older ones."),
-        (payload_schema.is_some(), " Payloads must match a schema."),
+        (definition.blocked_by_freeze, t!(actions.summary_freeze)),
+        (definition.replaces_older, t!(actions.summary_newer)),
+        (payload_schema.is_some(), t!(actions.summary_schema)),
     ];
     more.into_iter().filter(|(holds, _)| *holds).for_each(|(_, sentence)| says.push_str(sentence));
     says

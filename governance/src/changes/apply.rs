@@ -45,7 +45,7 @@ impl Obstacle {
     /// The obstacle as a sentence without its full stop.
     pub fn says(&self) -> String {
         match self {
-            Self::Gone(what) => format!("the {what} no longer exists"),
+            Self::Gone(what) => t!(policy_changes.gone, what),
             Self::Conflict(says) => says.clone(),
             Self::Field(field, says) => format!("{field}: {says}"),
         }
@@ -112,9 +112,9 @@ impl Edit<'_> {
             }
             Change::SetMode { binding, mode } => {
                 let found = self.set.bindings.iter_mut().find(|known| known.id == *binding);
-                let found = found.ok_or(Obstacle::Gone("binding"))?;
+                let found = found.ok_or(Obstacle::Gone(t!(policy_changes.gone_binding)))?;
                 if found.mode == *mode {
-                    return Err(Obstacle::Conflict(format!("this binding is already set to {}", mode.word())));
+                    return Err(Obstacle::Conflict(t!(policy_changes.mode_unchanged, mode = mode.word())));
                 }
                 found.mode = *mode;
                 let found = found.clone();
@@ -146,18 +146,18 @@ impl Edit<'_> {
     fn save(&mut self, id: TemplateId, base: u32, template: &Template) -> Result<Option<ChangeEvent>, Obstacle> {
         let current = self.policy(id)?.version;
         if base != current {
-            let says = format!("someone else saved version {current} in the meantime. Check it before you save yours");
+            let says = t!(policy_changes.saved_meanwhile, version = current);
             return Err(Obstacle::Conflict(says));
         }
         let bound = self.set.bindings_of(id).map(|binding| binding.place.scope()).next();
         if let Some(bound) = bound.filter(|bound| *bound != template.scope) {
-            let says = format!("this policy is bound at the level {bound}. Unbind it before you change its scope");
+            let says = t!(policy_changes.scope_is_bound, scope = bound);
             return Err(Obstacle::Field("scope", says));
         }
         self.name_is_free(id, &template.name)?;
         self.knows_actions_of(template, self.set.policy(id).map(|policy| &policy.template))?;
         let Some(policy) = self.set.policies.iter_mut().find(|policy| policy.id == id) else {
-            return Err(Obstacle::Gone("policy"));
+            return Err(Obstacle::Gone(t!(policy_changes.gone_policy)));
         };
         if policy.template == *template {
             return Ok(None);
@@ -169,22 +169,22 @@ impl Edit<'_> {
 
     fn bind(&mut self, binding: Binding, version: u32) -> Result<ChangeEvent, Obstacle> {
         let Ok(policy) = self.policy(binding.policy) else {
-            return Err(Obstacle::Field("policy", "this policy is archived and can't be bound".to_owned()));
+            return Err(Obstacle::Field("policy", t!(policy_changes.archived).to_owned()));
         };
         let (scope, name) = (policy.template.scope, policy.template.name.clone());
         if policy.version != version {
-            let says = format!("{name} now has version {}, not {version}. Check it before you bind it", policy.version);
+            let says = t!(policy_changes.version_differs, policy = name, current = policy.version, version);
             return Err(Obstacle::Conflict(says));
         }
         if binding.place.scope() != scope {
-            let says = format!("{name} can only be bound at the level {scope}");
+            let says = t!(policy_changes.wrong_level, policy = name, scope);
             return Err(Obstacle::Field(binding.place.scope().word(), says));
         }
         if !exists(&binding.place, self.directory) {
             return Err(Obstacle::Gone(binding.place.scope().word()));
         }
         if self.set.bindings_of(binding.policy).any(|known| known.place == binding.place) {
-            return Err(Obstacle::Conflict("this policy is already bound there".to_owned()));
+            return Err(Obstacle::Conflict(t!(policy_changes.already_bound).to_owned()));
         }
         let happening = Happening::BindingCreated { place: binding.place.name(self.directory), mode: binding.mode };
         let place = binding.place;
@@ -193,11 +193,16 @@ impl Edit<'_> {
     }
 
     fn policy(&self, id: TemplateId) -> Result<&Policy, Obstacle> {
-        self.set.policy(id).ok_or(Obstacle::Gone("policy"))
+        self.set.policy(id).ok_or(Obstacle::Gone(t!(policy_changes.gone_policy)))
     }
 
     fn binding(&self, id: BindingId) -> Result<Binding, Obstacle> {
-        self.set.bindings.iter().find(|known| known.id == id).cloned().ok_or(Obstacle::Gone("binding"))
+        self.set
+            .bindings
+            .iter()
+            .find(|known| known.id == id)
+            .cloned()
+            .ok_or(Obstacle::Gone(t!(policy_changes.gone_binding)))
     }
 
     fn name_is_free(&self, id: TemplateId, name: &str) -> Result<(), Obstacle> {
@@ -206,7 +211,7 @@ impl Edit<'_> {
         let key = names::key(name);
         let same = |other: &Policy| other.id != id && names::has_key(&other.template.name, &key);
         if !kept && self.set.policies.iter().any(same) {
-            return Err(Obstacle::Field("name", "another policy has this name".to_owned()));
+            return Err(Obstacle::Field("name", t!(policy_changes.name_taken).to_owned()));
         }
         Ok(())
     }

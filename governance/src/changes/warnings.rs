@@ -63,7 +63,7 @@ fn impossible(policy: &Policy, roster: &Roster) -> Vec<PolicyWarning> {
         |code: &str, says| PolicyWarning { code: code.to_owned(), policy: policy.template.name.clone(), says };
     let Outlook { infeasible, in_vain } = outlook(policy, roster);
     let never = (!infeasible.is_empty()).then(|| {
-        warning("cannot-be-satisfied", format!("Not enough people can approve this: {}.", infeasible.join("; ")))
+        warning("cannot-be-satisfied", t!(policy_changes.cannot_be_satisfied, reasons = infeasible.join("; ")))
     });
     let not_for_all = in_vain.into_iter().map(|says| warning("not-for-everyone", format!("{says}.")));
     never.into_iter().chain(not_for_all).collect()

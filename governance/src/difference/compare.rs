@@ -140,7 +140,7 @@ impl<'a> Texts<'a> {
                 let end = match end {
                     End::Usual => None,
                     End::Other => Some(lines.other()),
-                    End::None => Some("no line break"),
+                    End::None => Some(t!(payloads.no_line_break)),
                 };
                 let (number, start) = (line + 1, lines.start(line));
                 Side { number, anchor: (of, number), start, text, language: self.language, end }

@@ -61,9 +61,9 @@ fn told(rows: &Rows<'_>, secrets: &[Vec<Range<usize>>; 2], most: usize) -> Vec<S
     let more = changes.len().saturating_sub(most);
     let says = changes.into_iter().take(most).map(|(_, says, times)| match times {
         1 => says,
-        times => format!("{says} ({times} times)"),
+        times => t!(payloads.repeated, change = says, count = times),
     });
-    says.chain((more > 0).then(|| format!("and {more} more"))).collect()
+    says.chain((more > 0).then(|| t!(payloads.and_more, count = more))).collect()
 }
 
 /// How much a change tells, the most first.
@@ -137,8 +137,8 @@ fn change(old: &Line, new: &Line, one_image: bool) -> Vec<(Weight, String)> {
             (true, true) => None,
             // Only the spaces around it change.
             (false, false) if was == is && !was.contains(DOTS) => None,
-            (true, false) => whole("added", new),
-            (false, true) => whole("removed", old),
+            (true, false) => whole(t!(payloads.added), new),
+            (false, true) => whole(t!(payloads.removed), old),
             (false, false) => {
                 // That a number becomes a text is told by its quotation marks.
                 let (was, is) = if unquoted(was) == unquoted(is) { (was, is) } else { (unquoted(was), unquoted(is)) };
@@ -152,7 +152,10 @@ fn change(old: &Line, new: &Line, one_image: bool) -> Vec<(Weight, String)> {
     if old.entry().is_none() && new.entry().is_none() && alike(&looks(&old.text), &looks(&new.text)) > 0 {
         return vec![(Weight::Line, from_to(unquoted(&old.text), unquoted(&new.text)))];
     }
-    [("removed", old), ("added", new)].into_iter().filter_map(|(did, line)| whole(did, line)).collect()
+    [(t!(payloads.removed), old), (t!(payloads.added), new)]
+        .into_iter()
+        .filter_map(|(did, line)| whole(did, line))
+        .collect()
 }
 
 /// A line that was added or removed; `None` where it says nothing by itself.
@@ -186,10 +189,10 @@ fn from_to(was: &str, is: &str) -> String {
     let cut = |value: &str| {
         let begins = if left_out > 0 { "…" } else { "" };
         let text = one_line(&format!("{begins}{}", value.chars().skip(left_out).collect::<String>()), VALUE);
-        if text.is_empty() { "(empty)".to_owned() } else { text }
+        if text.is_empty() { t!(payloads.empty_value).to_owned() } else { text }
     };
     let (was, is) = (cut(was), cut(is));
-    let unseen = if was == is && !was.contains(DOTS) { " (invisible characters)" } else { "" };
+    let unseen = if was == is && !was.contains(DOTS) { t!(payloads.invisible_characters) } else { "" };
     format!("{was} → {is}{unseen}")
 }
 

@@ -73,7 +73,7 @@ pub struct TriggerRef {
 }
 
 macro_rules! happenings {
-    ($($(#[$doc:meta])* $variant:ident = $key:literal, $title:literal $({ $($(#[$attribute:meta])* $field:ident : $type:ty),+ $(,)? })?;)+) => {
+    ($($(#[$doc:meta])* $variant:ident = $key:literal, $title:expr $(, { $($(#[$attribute:meta])* $field:ident : $type:ty),+ $(,)? })?;)+) => {
         /// What happened, with what is needed to tell of it.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
         #[serde(tag = "kind", content = "detail", rename_all_fields = "camelCase")]
@@ -102,7 +102,7 @@ macro_rules! happenings {
 }
 
 happenings! {
-    RequestOpened = "request.opened", "Request opened" {
+    RequestOpened = "request.opened", t!(event_titles.request_opened), {
         gate: Gate,
         policies: Vec<PolicyRef>,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -113,7 +113,7 @@ happenings! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         triggered_by: Option<TriggerRef>,
     };
-    RequestReviewed = "request.reviewed", "Request reviewed" {
+    RequestReviewed = "request.reviewed", t!(event_titles.request_reviewed), {
         verdict: Verdict,
         comment: String,
         /// The member as whose delegate the reviewer decided.
@@ -123,46 +123,46 @@ happenings! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         confirmed: Option<Factor>,
     };
-    ReviewRetracted = "request.review_retracted", "Approval withdrawn";
-    RequestCommented = "request.commented", "Comment" {
+    ReviewRetracted = "request.review_retracted", t!(event_titles.review_retracted);
+    RequestCommented = "request.commented", t!(event_titles.request_commented), {
         comment: String,
         /// Whether it asks for changes before its author approves.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         changes_requested: bool,
     };
-    RequestApproved = "request.approved", "Request approved" { basis: Basis };
-    RequestRejected = "request.rejected", "Request rejected";
-    RequestCancelled = "request.cancelled", "Request cancelled" { comment: String };
-    RequestExpired = "request.expired", "Request expired" {
+    RequestApproved = "request.approved", t!(event_titles.request_approved), { basis: Basis };
+    RequestRejected = "request.rejected", t!(event_titles.request_rejected);
+    RequestCancelled = "request.cancelled", t!(event_titles.request_cancelled), { comment: String };
+    RequestExpired = "request.expired", t!(event_titles.request_expired), {
         approved: bool,
         /// Whether the break-glass session on which the approval rested is over.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         session_over: bool,
     };
-    RequestReopened = "request.reopened", "Approval lost" { violations: Vec<Violation> };
-    RequestSuperseded = "request.superseded", "Superseded" {
+    RequestReopened = "request.reopened", t!(event_titles.request_reopened), { violations: Vec<Violation> };
+    RequestSuperseded = "request.superseded", t!(event_titles.request_superseded), {
         /// The number of the newer request.
         by: u64,
     };
-    RequestNudged = "request.nudged", "Nudge" {
+    RequestNudged = "request.nudged", t!(event_titles.request_nudged), {
         /// Those who can still finish the request, by name; of many the first.
         members: Vec<MemberRef>,
         /// How many can.
         count: u64,
     };
-    RequestReminded = "request.reminded", "Reminder" {
+    RequestReminded = "request.reminded", t!(event_titles.request_reminded), {
         /// The policies that it waits for.
         policies: Vec<PolicyRef>,
         /// How many members it waits for.
         count: u64,
     };
-    RequestEscalated = "request.escalated", "Escalation" {
+    RequestEscalated = "request.escalated", t!(event_titles.request_escalated), {
         policies: Vec<PolicyRef>,
         team: TeamRef,
         /// How many members of the team are told.
         count: u64,
     };
-    RequestReevaluated = "request.reevaluated", "Request policies updated" {
+    RequestReevaluated = "request.reevaluated", t!(event_titles.request_reevaluated), {
         /// The policies that have a newer version now, in it.
         policies: Vec<PolicyRef>,
         /// The policies whose newer version does not apply.
@@ -172,32 +172,32 @@ happenings! {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unconfirmed: Vec<MemberRef>,
     };
-    RequestResumed = "request.resumed", "Executor asked again";
-    OlderAllowed = "request.older_allowed", "Older request allowed" {
+    RequestResumed = "request.resumed", t!(event_titles.request_resumed);
+    OlderAllowed = "request.older_allowed", t!(event_titles.older_allowed), {
         /// The number of the newer request that has run.
         newer: u64,
     };
-    RequestClaimed = "request.claimed", "Request claimed" {
+    RequestClaimed = "request.claimed", t!(event_titles.request_claimed), {
         claim: ClaimId,
         /// The executor for which Countersign claimed it: "project api (deploy.example.com)".
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
     };
-    ClaimRefused = "request.claim_refused", "Claim refused" {
+    ClaimRefused = "request.claim_refused", t!(event_titles.claim_refused), {
         violations: Vec<Violation>,
         /// The executor for which Countersign asked: "project api (deploy.example.com)"; absent in events of earlier
         /// versions.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
     };
-    RequestSucceeded = "request.succeeded", "Execution succeeded" {
+    RequestSucceeded = "request.succeeded", t!(event_titles.request_succeeded), {
         detail: String,
         /// The executor that reported it: "project api"; absent where a caller or Countersign itself did, and in
         /// events of earlier versions.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
     };
-    RequestFailed = "request.failed", "Execution failed" {
+    RequestFailed = "request.failed", t!(event_titles.request_failed), {
         detail: String,
         /// The executor that reported it, or on which Countersign gave up.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -206,7 +206,7 @@ happenings! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         given_up: Option<GivenUp>,
     };
-    BreakGlassStarted = "break_glass.started", "Break-glass started" {
+    BreakGlassStarted = "break_glass.started", t!(event_titles.break_glass_started), {
         reason: String,
         actions: BTreeSet<Action>,
         /// In words.
@@ -217,7 +217,7 @@ happenings! {
         /// The number of the request by which it was asked for.
         number: u64,
     };
-    BreakGlassBypassed = "break_glass.bypassed", "Approval skipped" {
+    BreakGlassBypassed = "break_glass.bypassed", t!(event_titles.break_glass_bypassed), {
         session: BreakGlassSessionId,
         justification: String,
         action: Action,
@@ -228,28 +228,28 @@ happenings! {
         freezes: Vec<String>,
         seconds_left: i64,
     };
-    BreakGlassRevoked = "break_glass.revoked", "Break-glass ended early" {
+    BreakGlassRevoked = "break_glass.revoked", t!(event_titles.break_glass_revoked), {
         because: String,
         /// How long it was active.
         seconds: i64,
     };
-    BreakGlassExpired = "break_glass.expired", "Break-glass ended" {
+    BreakGlassExpired = "break_glass.expired", t!(event_titles.break_glass_expired), {
         /// How long it was active.
         seconds: i64,
     };
-    BreakGlassFrequent = "break_glass.frequent", "Break-glass used often" {
+    BreakGlassFrequent = "break_glass.frequent", t!(event_titles.break_glass_frequent), {
         /// How many sessions the holder started this month.
         count: u32,
         limit: u32,
     };
-    BreakGlassReviewDue = "break_glass.review_due", "Break-glass review due" { due: Timestamp };
-    BreakGlassReviewOverdue = "break_glass.review_overdue", "Break-glass review overdue" { due: Timestamp };
-    BreakGlassReviewed = "break_glass.reviewed", "Break-glass reviewed" {
+    BreakGlassReviewDue = "break_glass.review_due", t!(event_titles.break_glass_review_due), { due: Timestamp };
+    BreakGlassReviewOverdue = "break_glass.review_overdue", t!(event_titles.break_glass_review_overdue), { due: Timestamp };
+    BreakGlassReviewed = "break_glass.reviewed", t!(event_titles.break_glass_reviewed), {
         account: String,
         justified: bool,
         follow_ups: Vec<String>,
     };
-    FollowUpDone = "break_glass.follow_up_done", "Follow-up done" {
+    FollowUpDone = "break_glass.follow_up_done", t!(event_titles.follow_up_done), {
         what: String,
         /// Who had to do it, and by which day; absent in events of earlier versions.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -257,139 +257,139 @@ happenings! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         due: Option<NaiveDate>,
     };
-    FollowUpAsked = "break_glass.follow_up_asked", "Follow-up requested" {
+    FollowUpAsked = "break_glass.follow_up_asked", t!(event_titles.follow_up_asked), {
         what: String,
         owner: MemberRef,
         /// The day by which it is to be done, in the organization's zone.
         due: NaiveDate,
     };
-    FollowUpOverdue = "break_glass.follow_up_overdue", "Follow-up overdue" {
+    FollowUpOverdue = "break_glass.follow_up_overdue", t!(event_titles.follow_up_overdue), {
         what: String,
         owner: MemberRef,
         due: NaiveDate,
     };
-    PolicyCreated = "policy.created", "Policy created" { version: u32 };
-    PolicyChanged = "policy.changed", "Policy changed" { version: u32 };
-    PolicyArchived = "policy.archived", "Policy archived";
-    BindingCreated = "binding.created", "Policy bound" { place: String, mode: Mode };
-    BindingChanged = "binding.changed", "Binding changed" { place: String, mode: Mode };
-    BindingRemoved = "binding.removed", "Policy unbound" {
+    PolicyCreated = "policy.created", t!(event_titles.policy_created), { version: u32 };
+    PolicyChanged = "policy.changed", t!(event_titles.policy_changed), { version: u32 };
+    PolicyArchived = "policy.archived", t!(event_titles.policy_archived);
+    BindingCreated = "binding.created", t!(event_titles.binding_created), { place: String, mode: Mode };
+    BindingChanged = "binding.changed", t!(event_titles.binding_changed), { place: String, mode: Mode };
+    BindingRemoved = "binding.removed", t!(event_titles.binding_removed), {
         place: String,
         /// Whether the server's administrator did it on the command line, past every gate.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         by_administrator: bool,
     };
-    ActionCreated = "action.created", "Action created";
-    ActionChanged = "action.changed", "Action changed" { change: String };
-    ActionArchived = "action.archived", "Action archived";
-    ActionRestored = "action.restored", "Action restored";
-    ProjectCreated = "project.created", "Project created";
-    ProjectChanged = "project.changed", "Project changed";
-    ProjectDeleted = "project.deleted", "Project deleted";
-    EnvironmentCreated = "environment.created", "Environment created";
-    EnvironmentChanged = "environment.changed", "Environment changed";
-    EnvironmentLabelled = "environment.labels_changed", "Environment labels changed" { change: String };
-    EnvironmentDeleted = "environment.deleted", "Environment deleted";
-    EnvironmentFrozen = "environment.frozen", "Environment frozen" { reason: String };
-    EnvironmentUnfrozen = "environment.unfrozen", "Environment unfrozen";
-    ClusterCreated = "cluster.created", "Cluster created";
-    ClusterChanged = "cluster.changed", "Cluster changed";
-    ClusterLabelled = "cluster.labels_changed", "Cluster labels changed" { change: String };
-    ClusterDeleted = "cluster.deleted", "Cluster deleted";
-    MemberInvited = "member.invited", "Member invited";
-    InvitationRevoked = "member.invitation_revoked", "Invitation revoked";
-    MemberJoined = "member.joined", "Member joined";
-    MemberChanged = "member.changed", "Member changed" { change: String };
-    MemberSynced = "member.synced", "Member updated by provider" {
+    ActionCreated = "action.created", t!(event_titles.action_created);
+    ActionChanged = "action.changed", t!(event_titles.action_changed), { change: String };
+    ActionArchived = "action.archived", t!(event_titles.action_archived);
+    ActionRestored = "action.restored", t!(event_titles.action_restored);
+    ProjectCreated = "project.created", t!(event_titles.project_created);
+    ProjectChanged = "project.changed", t!(event_titles.project_changed);
+    ProjectDeleted = "project.deleted", t!(event_titles.project_deleted);
+    EnvironmentCreated = "environment.created", t!(event_titles.environment_created);
+    EnvironmentChanged = "environment.changed", t!(event_titles.environment_changed);
+    EnvironmentLabelled = "environment.labels_changed", t!(event_titles.environment_labelled), { change: String };
+    EnvironmentDeleted = "environment.deleted", t!(event_titles.environment_deleted);
+    EnvironmentFrozen = "environment.frozen", t!(event_titles.environment_frozen), { reason: String };
+    EnvironmentUnfrozen = "environment.unfrozen", t!(event_titles.environment_unfrozen);
+    ClusterCreated = "cluster.created", t!(event_titles.cluster_created);
+    ClusterChanged = "cluster.changed", t!(event_titles.cluster_changed);
+    ClusterLabelled = "cluster.labels_changed", t!(event_titles.cluster_labelled), { change: String };
+    ClusterDeleted = "cluster.deleted", t!(event_titles.cluster_deleted);
+    MemberInvited = "member.invited", t!(event_titles.member_invited);
+    InvitationRevoked = "member.invitation_revoked", t!(event_titles.invitation_revoked);
+    MemberJoined = "member.joined", t!(event_titles.member_joined);
+    MemberChanged = "member.changed", t!(event_titles.member_changed), { change: String };
+    MemberSynced = "member.synced", t!(event_titles.member_synced), {
         /// The provider whose groups decide: "Okta".
         provider: String,
         change: String,
     };
-    ProviderLinked = "member.provider_linked", "Provider account linked" { provider: String };
-    ProviderUnlinked = "member.provider_unlinked", "Provider account unlinked";
-    LoginLinkCreated = "member.login_link_created", "Login link created";
-    MemberDeactivated = "member.deactivated", "Member deactivated";
-    MemberReactivated = "member.reactivated", "Member reactivated";
-    PasswordLinkCreated = "member.password_link_created", "Password link created" {
+    ProviderLinked = "member.provider_linked", t!(event_titles.provider_linked), { provider: String };
+    ProviderUnlinked = "member.provider_unlinked", t!(event_titles.provider_unlinked);
+    LoginLinkCreated = "member.login_link_created", t!(event_titles.login_link_created);
+    MemberDeactivated = "member.deactivated", t!(event_titles.member_deactivated);
+    MemberReactivated = "member.reactivated", t!(event_titles.member_reactivated);
+    PasswordLinkCreated = "member.password_link_created", t!(event_titles.password_link_created), {
         /// Who can choose a new password with it.
         name: String,
         /// Whether the server's administrator did it on the command line.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         by_administrator: bool,
     };
-    FactorAdded = "member.factor_added", "Second factor added" { factor: Factor, name: String };
-    FactorRemoved = "member.factor_removed", "Second factor removed" { factor: Factor, name: String };
-    RecoveryCodeUsed = "member.recovery_code_used", "Recovery code used" {
+    FactorAdded = "member.factor_added", t!(event_titles.factor_added), { factor: Factor, name: String };
+    FactorRemoved = "member.factor_removed", t!(event_titles.factor_removed), { factor: Factor, name: String };
+    RecoveryCodeUsed = "member.recovery_code_used", t!(event_titles.recovery_code_used), {
         /// How many are left.
         left: u64,
     };
-    RecoveryCodesRenewed = "member.recovery_codes_renewed", "Recovery codes renewed";
-    MemberErased = "member.erased", "Personal data erased" {
+    RecoveryCodesRenewed = "member.recovery_codes_renewed", t!(event_titles.recovery_codes_renewed);
+    MemberErased = "member.erased", t!(event_titles.member_erased), {
         reason: String,
         /// Whether the reasons and comments that they wrote were erased, too.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         texts: bool,
     };
-    DelegationCreated = "delegation.created", "Delegation created" { delegation: DelegationRef };
-    DelegationStarted = "delegation.started", "Delegation started" { delegation: DelegationRef };
-    DelegationEnded = "delegation.ended", "Delegation ended" {
+    DelegationCreated = "delegation.created", t!(event_titles.delegation_created), { delegation: DelegationRef };
+    DelegationStarted = "delegation.started", t!(event_titles.delegation_started), { delegation: DelegationRef };
+    DelegationEnded = "delegation.ended", t!(event_titles.delegation_ended), {
         delegation: DelegationRef,
         /// Whether it ended before its last day was over.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         early: bool,
     };
-    TeamCreated = "team.created", "Team created";
-    TeamChanged = "team.changed", "Team changed" { change: String };
-    TeamDeleted = "team.deleted", "Team deleted";
-    OrgRoleCreated = "org_role.created", "Org role created" { change: String };
-    OrgRoleChanged = "org_role.changed", "Org role changed" { change: String };
-    OrgRoleDeleted = "org_role.deleted", "Org role deleted";
-    TokenIssued = "token.issued", "API token created" { scopes: Vec<String> };
-    TokenRotated = "token.rotated", "API token rotated" {
+    TeamCreated = "team.created", t!(event_titles.team_created);
+    TeamChanged = "team.changed", t!(event_titles.team_changed), { change: String };
+    TeamDeleted = "team.deleted", t!(event_titles.team_deleted);
+    OrgRoleCreated = "org_role.created", t!(event_titles.org_role_created), { change: String };
+    OrgRoleChanged = "org_role.changed", t!(event_titles.org_role_changed), { change: String };
+    OrgRoleDeleted = "org_role.deleted", t!(event_titles.org_role_deleted);
+    TokenIssued = "token.issued", t!(event_titles.token_issued), { scopes: Vec<String> };
+    TokenRotated = "token.rotated", t!(event_titles.token_rotated), {
         /// For how many hours the previous secret is taken, too.
         previous_hours: u32,
     };
-    TokenRevoked = "token.revoked", "API token revoked";
-    ServiceAccountCreated = "service_account.created", "Service account created" { scopes: Vec<String> };
-    ServiceAccountChanged = "service_account.changed", "Service account changed" { change: String };
-    WebhookCreated = "webhook.created", "Webhook created" {
+    TokenRevoked = "token.revoked", t!(event_titles.token_revoked);
+    ServiceAccountCreated = "service_account.created", t!(event_titles.service_account_created), { scopes: Vec<String> };
+    ServiceAccountChanged = "service_account.changed", t!(event_titles.service_account_changed), { change: String };
+    WebhookCreated = "webhook.created", t!(event_titles.webhook_created), {
         /// Where events are sent to, without what follows: a path may hold a secret.
         host: String,
         /// Which events, as patterns.
         events: Vec<String>,
     };
-    WebhookChanged = "webhook.changed", "Webhook changed" { change: String };
-    WebhookDeleted = "webhook.deleted", "Webhook deleted";
-    WebhookSecretRotated = "webhook.secret_rotated", "Webhook secret rotated" {
+    WebhookChanged = "webhook.changed", t!(event_titles.webhook_changed), { change: String };
+    WebhookDeleted = "webhook.deleted", t!(event_titles.webhook_deleted);
+    WebhookSecretRotated = "webhook.secret_rotated", t!(event_titles.webhook_secret_rotated), {
         /// For how many hours the previous secret signs, too.
         previous_hours: u32,
     };
-    WebhookDisabled = "webhook.disabled", "Webhook disabled" {
+    WebhookDisabled = "webhook.disabled", t!(event_titles.webhook_disabled), {
         /// Why, as a sentence without a full stop.
         says: String,
     };
-    ExecutorCreated = "executor.created", "Executor created" {
+    ExecutorCreated = "executor.created", t!(event_titles.executor_created), {
         /// Where requests are sent to, without what follows: a path may hold a secret.
         host: String,
         /// The keys of the actions that it carries out; empty for all that callers would.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         actions: Vec<String>,
     };
-    ExecutorChanged = "executor.changed", "Executor changed" { change: String };
-    ExecutorDeleted = "executor.deleted", "Executor removed";
-    ExecutorSecretRotated = "executor.secret_rotated", "Executor secret rotated" {
+    ExecutorChanged = "executor.changed", t!(event_titles.executor_changed), { change: String };
+    ExecutorDeleted = "executor.deleted", t!(event_titles.executor_deleted);
+    ExecutorSecretRotated = "executor.secret_rotated", t!(event_titles.executor_secret_rotated), {
         /// For how many hours the previous secret signs, too.
         previous_hours: u32,
     };
-    OrganizationCreated = "organization.created", "Organization created";
-    OrganizationChanged = "organization.changed", "Organization changed" { change: String };
-    PayloadsRemoved = "organization.payloads_removed", "Payloads removed" {
+    OrganizationCreated = "organization.created", t!(event_titles.organization_created);
+    OrganizationChanged = "organization.changed", t!(event_titles.organization_changed), { change: String };
+    PayloadsRemoved = "organization.payloads_removed", t!(event_titles.payloads_removed), {
         /// Of how many requests.
         count: u64,
         /// After how many months.
         months: u32,
     };
-    AuditExported = "audit.exported", "Audit exported" {
+    AuditExported = "audit.exported", t!(event_titles.audit_exported), {
         /// The name of the format: "CSV".
         format: String,
         /// What was asked for, in words; empty for everything.
@@ -397,7 +397,7 @@ happenings! {
         /// The sequence of the last event that could be part of it.
         through: u64,
     };
-    AuditBroken = "audit.broken", "Audit log broken" {
+    AuditBroken = "audit.broken", t!(event_titles.audit_broken), {
         /// The first event concerned.
         sequence: u64,
         fault: FaultKind,

@@ -37,15 +37,15 @@ impl Notice<'_> {
         }
         let says = match self.kind {
             NotificationKind::Waiting => self.waits(),
-            NotificationKind::Expiring if self.own => "Your request expires soon and isn't decided yet".to_owned(),
-            NotificationKind::Expiring => "Expires soon and needs your approval".to_owned(),
+            NotificationKind::Expiring if self.own => t!(notifications.own_expires_soon).to_owned(),
+            NotificationKind::Expiring => t!(notifications.expires_soon).to_owned(),
             NotificationKind::Escalated => self.escalated(),
             NotificationKind::Decided | NotificationKind::Lapsed | NotificationKind::Commented => self.tells(),
         };
         match self.superseded_by {
             // It can still be approved, though the newer one is what is wanted.
             Some(newer) if self.kind == NotificationKind::Waiting => {
-                format!("{says}. A newer request replaces it: #{newer}")
+                t!(notifications.superseded, notification = says, newer)
             }
             _ => says,
         }
@@ -86,101 +86,96 @@ impl Notice<'_> {
 
     fn waits(&self) -> String {
         match self.deed.map(|deed| (deed.actor, deed.happening)) {
-            Some((_, Happening::RequestOpened { .. })) if self.own => {
-                "Your request also needs your own approval".to_owned()
-            }
+            Some((_, Happening::RequestOpened { .. })) if self.own => t!(notifications.own_approval_needed).to_owned(),
             Some((actor, Happening::RequestOpened { triggered_by, .. })) => {
-                format!("{actor} requested your approval{}", job(triggered_by.as_ref()))
+                t!(notifications.approval_requested, actor, job = job(triggered_by.as_ref()))
             }
-            Some((_, Happening::RequestReopened { .. })) => {
-                "Needs your approval again: it's no longer approved".to_owned()
-            }
-            Some(("you", Happening::RequestNudged { .. })) => {
-                "Also needs your approval: you nudged the others".to_owned()
-            }
+            Some((_, Happening::RequestReopened { .. })) => t!(notifications.approval_lost).to_owned(),
+            Some(("you", Happening::RequestNudged { .. })) => t!(notifications.nudged_others).to_owned(),
             Some((actor, Happening::RequestNudged { .. })) => {
-                format!("{actor} nudged you: your approval is still needed")
+                t!(notifications.nudged, actor)
             }
-            Some((_, Happening::RequestReminded { .. })) => "Reminder: still needs your approval".to_owned(),
-            Some((_, Happening::ReviewRetracted)) => "Needs your approval again: an approval was withdrawn".to_owned(),
-            Some(_) => "Needs your approval".to_owned(),
-            None => "Needs your approval: you can approve it now".to_owned(),
+            Some((_, Happening::RequestReminded { .. })) => t!(notifications.reminder).to_owned(),
+            Some((_, Happening::ReviewRetracted)) => t!(notifications.approval_withdrawn).to_owned(),
+            Some(_) => t!(notifications.needs_approval).to_owned(),
+            None => t!(notifications.can_approve_now).to_owned(),
         }
     }
 
     fn escalated(&self) -> String {
         match self.deed.map(|deed| deed.happening) {
             Some(Happening::RequestEscalated { team, .. }) => {
-                format!("Escalated to {}: still not approved", team.name)
+                t!(notifications.escalated_to_team, team = team.name)
             }
-            _ => "Escalated to your team: still not approved".to_owned(),
+            _ => t!(notifications.escalated).to_owned(),
         }
     }
 
     fn tells(&self) -> String {
-        let what = if self.own { "Your request" } else { "A request you reviewed" };
+        let what = if self.own { t!(notifications.your_request) } else { t!(notifications.reviewed_request) };
         let Some(Deed { actor, happening }) = self.deed else { return what.to_owned() };
         match happening {
-            Happening::RequestApproved { .. } => format!("{what} is approved"),
-            Happening::RequestRejected => format!("{what} was rejected by {actor}"),
-            Happening::RequestCancelled { .. } => format!("{what} was cancelled by {actor}"),
+            Happening::RequestApproved { .. } => t!(notifications.approved, request = what),
+            Happening::RequestRejected => t!(notifications.rejected, request = what, actor),
+            Happening::RequestCancelled { .. } => t!(notifications.cancelled, request = what, actor),
             Happening::RequestClaimed { executor: Some(of), .. } => {
-                format!("{what} is running on the executor of {of}")
+                t!(notifications.running_on_executor, request = what, place = of)
             }
-            Happening::RequestClaimed { executor: None, .. } => format!("{what} is being run by {actor}"),
+            Happening::RequestClaimed { executor: None, .. } => t!(notifications.running, request = what, actor),
             Happening::ClaimRefused { executor: Some(of), violations } => {
-                format!("{what} is approved, but couldn't be sent to the executor of {of}: {}", told(violations))
+                t!(notifications.sending_refused, request = what, place = of, violations = told(violations))
             }
             Happening::ClaimRefused { executor: None, violations } => {
-                format!("{what} is approved, but couldn't run: {}", told(violations))
+                t!(notifications.claim_refused, request = what, violations = told(violations))
             }
             Happening::RequestSucceeded { executor: Some(of), .. } => {
-                format!("{what} succeeded on the executor of {of}")
+                t!(notifications.succeeded_on_executor, request = what, place = of)
             }
-            Happening::RequestSucceeded { executor: None, .. } => format!("{what} succeeded"),
+            Happening::RequestSucceeded { executor: None, .. } => t!(notifications.succeeded, request = what),
             Happening::RequestFailed { executor: Some(of), given_up: Some(why), .. } => {
-                format!("{what} failed: {actor} {}", why.sentence(of))
+                t!(notifications.given_up, request = what, actor, event = why.sentence(of))
             }
             Happening::RequestFailed { executor: Some(of), .. } => {
-                format!("{what} failed on the executor of {of}")
+                t!(notifications.failed_on_executor, request = what, place = of)
             }
-            Happening::RequestFailed { executor: None, .. } => format!("{what} failed while running"),
-            Happening::RequestExpired { approved: false, .. } => format!("{what} expired without a decision"),
+            Happening::RequestFailed { executor: None, .. } => t!(notifications.failed, request = what),
+            Happening::RequestExpired { approved: false, .. } => t!(notifications.expired_undecided, request = what),
             Happening::RequestExpired { session_over: true, .. } => {
-                format!("{what} expired: its break-glass session ended")
+                t!(notifications.expired_with_session, request = what)
             }
-            Happening::RequestExpired { approved: true, .. } => format!("{what} expired: it wasn't run in time"),
-            Happening::RequestReopened { .. } => format!("{what} needs approval again"),
-            Happening::RequestCommented { changes_requested: true, .. } => format!("{actor} requested changes"),
-            Happening::RequestCommented { .. } => format!("{actor} commented"),
+            Happening::RequestExpired { approved: true, .. } => t!(notifications.expired_not_run, request = what),
+            Happening::RequestReopened { .. } => t!(notifications.reopened, request = what),
+            Happening::RequestCommented { changes_requested: true, .. } => t!(notifications.changes_requested, actor),
+            Happening::RequestCommented { .. } => t!(notifications.commented, actor),
             other => format!("{actor} {}", other.sentence()),
         }
     }
 
     fn handled_by(&self, by: Option<Deed<'_>>) -> String {
         let Some(Deed { actor, happening }) = by else {
-            return "Your approval isn't needed anymore".to_owned();
+            return t!(notifications.not_needed_anymore).to_owned();
         };
         let did = match happening {
             Happening::RequestReviewed { verdict, on_behalf_of, .. } => {
                 let did = match verdict {
-                    Verdict::Approve => "Approved",
-                    Verdict::Reject => "Rejected",
+                    Verdict::Approve => t!(notifications.decision_approved),
+                    Verdict::Reject => t!(notifications.decision_rejected),
                 };
-                let name = on_behalf_of.as_ref().map(|of| format!(" for {}", of.name)).unwrap_or_default();
-                format!("{did} by {actor}{name}")
+                let name =
+                    on_behalf_of.as_ref().map(|of| t!(notifications.for_someone, name = of.name)).unwrap_or_default();
+                t!(notifications.outcome_reviewed, decision = did, actor, for_someone = name)
             }
-            Happening::ReviewRetracted => format!("Approval withdrawn by {actor}"),
-            Happening::RequestCancelled { .. } => format!("Cancelled by {actor}"),
-            Happening::RequestExpired { .. } => "Expired without a decision".to_owned(),
-            Happening::RequestApproved { .. } => "Approved".to_owned(),
-            Happening::RequestReevaluated { .. } => format!("Policies updated by {actor}"),
+            Happening::ReviewRetracted => t!(notifications.outcome_withdrawn, actor),
+            Happening::RequestCancelled { .. } => t!(notifications.outcome_cancelled, actor),
+            Happening::RequestExpired { .. } => t!(notifications.outcome_expired).to_owned(),
+            Happening::RequestApproved { .. } => t!(notifications.outcome_approved).to_owned(),
+            Happening::RequestReevaluated { .. } => t!(notifications.outcome_reevaluated, actor),
             other => other.kind().title().to_owned(),
         };
         match (actor, self.pending) {
             ("you", _) => did,
-            (_, true) => format!("{did}. Your approval isn't needed"),
-            (_, false) => format!("{did}. No action needed"),
+            (_, true) => t!(notifications.handled_still_pending, outcome = did),
+            (_, false) => t!(notifications.handled, outcome = did),
         }
     }
 }
@@ -188,13 +183,13 @@ impl Notice<'_> {
 /// What a happening makes of a request.
 fn fate(happening: &Happening) -> Option<&'static str> {
     let state = match happening {
-        Happening::RequestApproved { basis: Basis::BreakGlass } => return Some("was let through by break-glass"),
+        Happening::RequestApproved { basis: Basis::BreakGlass } => return Some(t!(notifications.was_let_through)),
         Happening::RequestApproved { .. } | Happening::RequestReviewed { verdict: Verdict::Approve, .. } => {
-            return Some("was approved");
+            return Some(t!(notifications.was_approved));
         }
-        Happening::RequestReopened { .. } => return Some("is pending again"),
-        Happening::RequestSuperseded { .. } => return Some("was superseded"),
-        Happening::ClaimRefused { .. } => return Some("couldn't run"),
+        Happening::RequestReopened { .. } => return Some(t!(notifications.is_pending_again)),
+        Happening::RequestSuperseded { .. } => return Some(t!(notifications.was_superseded)),
+        Happening::ClaimRefused { .. } => return Some(t!(notifications.could_not_run)),
         Happening::RequestReviewed { verdict: Verdict::Reject, .. } => Some(StateName::Rejected),
         other => other.kind().brings(),
     };

@@ -44,24 +44,24 @@ impl NotificationKind {
     /// The name, as people read it.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::Waiting => "A request needs my approval",
-            Self::Escalated => "A request is escalated to my team",
-            Self::Decided => "A request is decided or run",
-            Self::Lapsed => "A request expires or loses its approval",
-            Self::Expiring => "A request expires soon",
-            Self::Commented => "Someone comments",
+            Self::Waiting => t!(notifications.waiting_title),
+            Self::Escalated => t!(notifications.escalated_title),
+            Self::Decided => t!(notifications.decided_title),
+            Self::Lapsed => t!(notifications.lapsed_title),
+            Self::Expiring => t!(notifications.expiring_title),
+            Self::Commented => t!(notifications.commented_title),
         }
     }
 
     /// When it is told, in a sentence.
     pub const fn says(self) -> &'static str {
         match self {
-            Self::Waiting => "Requests you can approve. Marked as read when someone else does.",
-            Self::Escalated => "Requests that wait too long, when a policy names your team.",
-            Self::Decided => "Requests you opened or reviewed.",
-            Self::Lapsed => "Requests you opened or reviewed.",
-            Self::Expiring => "Pending requests you opened or can approve. Sent once for each.",
-            Self::Commented => "Requests you opened, reviewed or commented on.",
+            Self::Waiting => t!(notifications.waiting_hint),
+            Self::Escalated => t!(notifications.escalated_hint),
+            Self::Decided => t!(notifications.decided_hint),
+            Self::Lapsed => t!(notifications.lapsed_hint),
+            Self::Expiring => t!(notifications.expiring_hint),
+            Self::Commented => t!(notifications.commented_hint),
         }
     }
 

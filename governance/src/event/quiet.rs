@@ -23,11 +23,11 @@ impl QuietHours {
         let mut errors = FieldErrors::default();
         for (part, hour) in [("from", from), ("to", to)] {
             if hour > 23 {
-                errors.add(format!("{field}.{part}"), "must be a full hour from 0 to 23");
+                errors.add(format!("{field}.{part}"), t!(notifications.quiet_hour_invalid));
             }
         }
         if errors.is_empty() && from == to {
-            errors.add(format!("{field}.to"), format!("must differ from {field}.from"));
+            errors.add(format!("{field}.to"), t!(notifications.quiet_hours_equal, field));
         }
         errors.or(Self { from, to, zone })
     }

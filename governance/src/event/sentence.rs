@@ -4,7 +4,6 @@ use super::{DelegationRef, Happening, MemberRef, PolicyRef, TriggerRef};
 use crate::factor::Factor;
 use crate::gate::Gate;
 use crate::people::in_words;
-use crate::policy::quorum::count_of;
 use crate::refusal::Violation;
 use crate::state::{Basis, Verdict};
 use crate::time::{day_in_words, duration_in_words, length_in_words};
@@ -17,143 +16,136 @@ impl Happening {
         let fixed = match self {
             Self::RequestOpened { gate, policies, resubmission_of, triggered_by, .. } => {
                 let names = named(policies);
-                let again = resubmission_of.map(|number| format!(" again after #{number}")).unwrap_or_default();
+                let again = resubmission_of.map(|number| t!(events.opened_again, number)).unwrap_or_default();
                 let job = job(triggered_by.as_ref());
                 return match gate {
-                    Gate::Pending => format!("requested approval{again}{job}"),
+                    Gate::Pending => t!(events.opened_pending, again, job),
                     // A freeze alone is told by the event of the bypass.
-                    Gate::Bypassed if names.is_empty() => format!("opened the request{again}{job} under break-glass"),
-                    Gate::Bypassed => format!("opened the request{again}{job} under break-glass, skipping {names}"),
+                    Gate::Bypassed if names.is_empty() => t!(events.opened_under_break_glass, again, job),
+                    Gate::Bypassed => t!(events.opened_skipping, again, job, policies = names),
                     Gate::Allowed | Gate::Blocked => {
-                        format!("opened the request{again}{job}, which needs no approval")
+                        t!(events.opened_allowed, again, job)
                     }
                 };
             }
             Self::RequestReviewed { verdict, on_behalf_of, confirmed, .. } => {
                 let did = match verdict {
-                    Verdict::Approve => "approved",
-                    Verdict::Reject => "rejected",
+                    Verdict::Approve => t!(events.approved),
+                    Verdict::Reject => t!(events.rejected),
                 };
-                let name = on_behalf_of.as_ref().map(|of| format!(" for {}", of.name)).unwrap_or_default();
+                let name = on_behalf_of.as_ref().map(|of| t!(events.reviewed_for, name = of.name)).unwrap_or_default();
                 let with = match confirmed {
-                    Some(Factor::Passkey) => ", confirmed with a passkey",
-                    Some(Factor::Code) => ", confirmed with a code",
+                    Some(Factor::Passkey) => t!(events.confirmed_passkey),
+                    Some(Factor::Code) => t!(events.confirmed_code),
                     None => "",
                 };
                 return format!("{did}{name}{with}");
             }
-            Self::ReviewRetracted => "withdrew their approval",
-            Self::RequestCommented { changes_requested: true, .. } => "requested changes",
-            Self::RequestCommented { .. } => "commented",
+            Self::ReviewRetracted => t!(events.review_withdrawn),
+            Self::RequestCommented { changes_requested: true, .. } => t!(events.changes_requested),
+            Self::RequestCommented { .. } => t!(events.commented),
             Self::RequestApproved { basis } => match basis {
-                Basis::Quorum => "marked the request as approved: all requirements are met",
-                Basis::NoPolicy => "marked the request as approved: no policy requires approval",
-                Basis::BreakGlass => "marked the request as approved: break-glass skips its policies",
+                Basis::Quorum => t!(events.approved_by_quorum),
+                Basis::NoPolicy => t!(events.approved_without_policy),
+                Basis::BreakGlass => t!(events.approved_by_break_glass),
             },
-            Self::RequestRejected => "closed the request as rejected",
-            Self::RequestCancelled { .. } => "cancelled the request",
-            Self::RequestExpired { approved: false, .. } => "marked the request as expired: no decision in time",
+            Self::RequestRejected => t!(events.closed_as_rejected),
+            Self::RequestCancelled { .. } => t!(events.cancelled),
+            Self::RequestExpired { approved: false, .. } => t!(events.expired_undecided),
             Self::RequestExpired { approved: true, session_over: true } => {
-                "marked the approval as expired: its break-glass session ended"
+                t!(events.expired_with_session)
             }
             Self::RequestExpired { approved: true, .. } => {
-                "marked the approval as expired: the request wasn't run in time"
+                t!(events.expired_not_run)
             }
             Self::RequestReopened { violations } => {
-                return format!("set the request back to pending: {}", told(violations));
+                return t!(events.reopened, violations = told(violations));
             }
             Self::RequestSuperseded { by } => {
-                return format!("opened #{by}, a newer request that replaces this one");
+                return t!(events.superseded, newer = by);
             }
             Self::RequestNudged { members, count } => {
-                return format!("nudged {}", in_words(members.iter().map(|member| member.name.as_str()), *count));
+                return t!(events.nudged, names = in_words(members.iter().map(|member| member.name.as_str()), *count));
             }
             Self::RequestReminded { policies, count } => {
-                let members = count_of(usize::try_from(*count).unwrap_or(usize::MAX), "member");
-                return format!("reminded {members} to review the request for {}", named(policies));
+                return t!(events.reminded, count = *count, policies = named(policies));
             }
             Self::RequestEscalated { policies, team, count } => {
-                let nobody = if *count == 0 { ", where no one could be notified" } else { "" };
-                return format!(
-                    "escalated the request to {}{nobody}: still no approval for {}",
-                    team.name,
-                    named(policies)
-                );
+                let nobody = if *count == 0 { t!(events.escalated_to_no_one) } else { "" };
+                return t!(events.escalated, team = team.name, no_one = nobody, policies = named(policies));
             }
             Self::RequestReevaluated { policies, dropped, unconfirmed } => {
                 return reevaluated(policies, dropped, unconfirmed);
             }
-            Self::RequestResumed => "asked the executor to try again",
+            Self::RequestResumed => t!(events.resumed),
             Self::OlderAllowed { newer } => {
-                return format!("allowed this older request to run, although #{newer} is newer and has already run");
+                return t!(events.older_allowed, newer);
             }
-            Self::RequestClaimed { executor: None, .. } => "started running the request",
+            Self::RequestClaimed { executor: None, .. } => t!(events.claimed),
             Self::RequestClaimed { executor: Some(executor), .. } => {
-                return format!("sent the request to the executor of {executor}");
+                return t!(events.sent_to_executor, place = executor);
             }
             Self::ClaimRefused { violations, executor: None } => {
-                return format!("couldn't run the request: {}", told(violations));
+                return t!(events.claim_refused, violations = told(violations));
             }
             Self::ClaimRefused { violations, executor: Some(executor) } => {
-                return format!("couldn't send the request to the executor of {executor}: {}", told(violations));
+                return t!(events.sending_refused, place = executor, violations = told(violations));
             }
-            Self::RequestSucceeded { .. } => "reported success",
+            Self::RequestSucceeded { .. } => t!(events.succeeded),
             Self::RequestFailed { executor: Some(executor), given_up: Some(why), .. } => {
                 return why.sentence(executor);
             }
-            Self::RequestFailed { .. } => "reported failure",
+            Self::RequestFailed { .. } => t!(events.failed),
             Self::BreakGlassStarted { scope, actions, .. } => {
                 let actions = actions.iter().map(|action| action.key()).collect::<Vec<_>>().join(", ");
-                return format!("started break-glass for {actions} at {scope}");
+                return t!(events.break_glass_started, actions, scope);
             }
             Self::BreakGlassBypassed { policies, freezes, .. } => return bypassed(policies, freezes),
             Self::BreakGlassRevoked { seconds, .. } => {
-                return format!("ended the session after {}", duration_in_words(TimeDelta::seconds(*seconds)));
+                return t!(events.break_glass_ended, duration = duration_in_words(TimeDelta::seconds(*seconds)));
             }
             Self::BreakGlassExpired { seconds } => {
-                return format!("ended the expired session after {}", duration_in_words(TimeDelta::seconds(*seconds)));
+                return t!(events.break_glass_expired, duration = duration_in_words(TimeDelta::seconds(*seconds)));
             }
             Self::BreakGlassFrequent { count, limit } => {
-                return format!(
-                    "warned the owners: session {count} of the same person this month, more than the usual {limit}"
-                );
+                return t!(events.break_glass_frequent, number = count, limit);
             }
-            Self::BreakGlassReviewDue { .. } => "reminded the reviewers to review this session",
-            Self::BreakGlassReviewOverdue { .. } => "marked the review of this session as overdue",
-            Self::BreakGlassReviewed { justified: true, .. } => "reviewed the session: it was justified",
-            Self::BreakGlassReviewed { justified: false, .. } => "reviewed the session: it was not justified",
+            Self::BreakGlassReviewDue { .. } => t!(events.break_glass_review_due),
+            Self::BreakGlassReviewOverdue { .. } => t!(events.break_glass_review_overdue),
+            Self::BreakGlassReviewed { justified: true, .. } => t!(events.break_glass_justified),
+            Self::BreakGlassReviewed { justified: false, .. } => t!(events.break_glass_not_justified),
             Self::FollowUpAsked { owner, due, .. } => {
-                return format!("asked {} for a follow-up by {}", owner.name, day_in_words(*due));
+                return t!(events.follow_up_requested, owner = owner.name, day = day_in_words(*due));
             }
             Self::FollowUpOverdue { owner, due, .. } => {
-                return format!("marked a follow-up of {} as overdue since {}", owner.name, day_in_words(*due));
+                return t!(events.follow_up_overdue, owner = owner.name, day = day_in_words(*due));
             }
             Self::FollowUpDone { owner: Some(owner), due: Some(due), .. } => {
-                return format!("marked the follow-up of {}, due by {}, as done", owner.name, day_in_words(*due));
+                return t!(events.follow_up_of_owner_done, owner = owner.name, day = day_in_words(*due));
             }
-            Self::FollowUpDone { .. } => "marked a follow-up as done",
-            Self::PolicyCreated { .. } => "created the policy",
-            Self::PolicyChanged { version } => return format!("saved version {version} of the policy"),
-            Self::PolicyArchived => "archived the policy",
-            Self::BindingCreated { place, mode } => return format!("bound the policy to {place} ({})", mode.word()),
+            Self::FollowUpDone { .. } => t!(events.follow_up_done),
+            Self::PolicyCreated { .. } => t!(events.policy_created),
+            Self::PolicyChanged { version } => return t!(events.policy_changed, version),
+            Self::PolicyArchived => t!(events.policy_archived),
+            Self::BindingCreated { place, mode } => return t!(events.binding_created, place, mode = mode.word()),
             Self::BindingChanged { place, mode } => {
-                return format!("set the binding to {place} to {}", mode.word());
+                return t!(events.binding_changed, place, mode = mode.word());
             }
-            Self::BindingRemoved { place, .. } => return format!("unbound the policy from {place}"),
-            Self::ProjectCreated => "created the project",
-            Self::ProjectChanged => "changed the project",
-            Self::ProjectDeleted => "deleted the project",
-            Self::EnvironmentCreated => "created the environment",
-            Self::EnvironmentChanged => "changed the environment",
-            Self::EnvironmentDeleted => "deleted the environment",
-            Self::EnvironmentFrozen { .. } => "froze the environment",
-            Self::EnvironmentUnfrozen => "unfroze the environment",
-            Self::ClusterCreated => "created the cluster",
-            Self::ClusterChanged => "changed the cluster",
-            Self::ClusterDeleted => "deleted the cluster",
-            Self::MemberInvited => "invited a member",
-            Self::InvitationRevoked => "revoked the invitation",
-            Self::MemberJoined => "joined",
+            Self::BindingRemoved { place, .. } => return t!(events.binding_removed, place),
+            Self::ProjectCreated => t!(events.project_created),
+            Self::ProjectChanged => t!(events.project_changed),
+            Self::ProjectDeleted => t!(events.project_deleted),
+            Self::EnvironmentCreated => t!(events.environment_created),
+            Self::EnvironmentChanged => t!(events.environment_changed),
+            Self::EnvironmentDeleted => t!(events.environment_deleted),
+            Self::EnvironmentFrozen { .. } => t!(events.environment_frozen),
+            Self::EnvironmentUnfrozen => t!(events.environment_unfrozen),
+            Self::ClusterCreated => t!(events.cluster_created),
+            Self::ClusterChanged => t!(events.cluster_changed),
+            Self::ClusterDeleted => t!(events.cluster_deleted),
+            Self::MemberInvited => t!(events.member_invited),
+            Self::InvitationRevoked => t!(events.invitation_revoked),
+            Self::MemberJoined => t!(events.member_joined),
             Self::EnvironmentLabelled { change }
             | Self::ClusterLabelled { change }
             | Self::MemberChanged { change }
@@ -165,81 +157,83 @@ impl Happening {
             | Self::ExecutorChanged { change }
             | Self::ServiceAccountChanged { change }
             | Self::OrganizationChanged { change } => return change.clone(),
-            Self::ProviderLinked { provider } => return format!("linked their account at {provider}"),
-            Self::ProviderUnlinked => "unlinked the member's provider accounts",
-            Self::LoginLinkCreated => "created a one-time link to log in as this owner",
-            Self::MemberDeactivated => "deactivated the member",
-            Self::MemberReactivated => "reactivated the member",
+            Self::ProviderLinked { provider } => return t!(events.provider_linked, provider),
+            Self::ProviderUnlinked => t!(events.provider_unlinked),
+            Self::LoginLinkCreated => t!(events.login_link_created),
+            Self::MemberDeactivated => t!(events.member_deactivated),
+            Self::MemberReactivated => t!(events.member_reactivated),
             Self::PasswordLinkCreated { name, .. } => {
-                return format!("created a link with which {name} can choose a new password");
+                return t!(events.password_link_created, name);
             }
-            Self::FactorAdded { factor, name } => return format!("added {}", device(*factor, name)),
-            Self::FactorRemoved { factor, name } => return format!("removed {}", device(*factor, name)),
-            Self::RecoveryCodeUsed { left } => {
-                let left = usize::try_from(*left).unwrap_or(usize::MAX);
-                return format!("used a recovery code ({} left)", count_of(left, "code"));
-            }
-            Self::RecoveryCodesRenewed => "created new recovery codes, which replace the old ones",
-            Self::MemberErased { texts: false, .. } => "erased the member's personal data",
-            Self::MemberErased { texts: true, .. } => "erased the member's personal data, reasons and comments",
+            Self::FactorAdded { factor, name } => return t!(events.factor_added, device = device(*factor, name)),
+            Self::FactorRemoved { factor, name } => return t!(events.factor_removed, device = device(*factor, name)),
+            Self::RecoveryCodeUsed { left } => return t!(events.recovery_code_used, count = *left),
+            Self::RecoveryCodesRenewed => t!(events.recovery_codes_renewed),
+            Self::MemberErased { texts: false, .. } => t!(events.member_erased),
+            Self::MemberErased { texts: true, .. } => t!(events.member_erased_with_texts),
             Self::DelegationCreated { delegation } => {
                 let DelegationRef { delegate, first_day, last_day, .. } = delegation;
                 let (first, last) = (day_in_words(*first_day), day_in_words(*last_day));
-                let days = if first == last { format!("on {first}") } else { format!("from {first} to {last}") };
-                return format!("made {} their delegate {days}", delegate.name);
+                let days = if first == last {
+                    t!(events.delegation_day, day = first)
+                } else {
+                    t!(events.delegation_days, first, last)
+                };
+                return t!(events.delegation_created, delegate = delegate.name, days);
             }
             Self::DelegationStarted { delegation } => {
                 let DelegationRef { delegator, delegate, last_day, .. } = delegation;
                 let until = day_in_words(*last_day);
-                return format!(
-                    "started the delegation: {} can approve for {} until {until}",
-                    delegate.name, delegator.name
-                );
+                return t!(events.delegation_started, delegate = delegate.name, delegator = delegator.name, until);
             }
             Self::DelegationEnded { delegation, .. } => {
                 let DelegationRef { delegator, delegate, .. } = delegation;
-                return format!("ended the delegation: {} no longer approves for {}", delegate.name, delegator.name);
+                return t!(events.delegation_ended, delegate = delegate.name, delegator = delegator.name);
             }
-            Self::TeamCreated => "created the team",
-            Self::ActionCreated => "defined the action",
+            Self::TeamCreated => t!(events.team_created),
+            Self::ActionCreated => t!(events.action_created),
             Self::ActionChanged { change } => return change.clone(),
-            Self::ActionArchived => "archived the action",
-            Self::ActionRestored => "restored the action",
-            Self::TeamDeleted => "deleted the team",
-            Self::OrgRoleDeleted => "deleted the org role",
-            Self::TokenIssued { scopes } => return format!("created the API token for {}", scopes.join(", ")),
-            Self::TokenRotated { previous_hours } => return rotated("API token", *previous_hours),
-            Self::TokenRevoked => "revoked the API token",
+            Self::ActionArchived => t!(events.action_archived),
+            Self::ActionRestored => t!(events.action_restored),
+            Self::TeamDeleted => t!(events.team_deleted),
+            Self::OrgRoleDeleted => t!(events.org_role_deleted),
+            Self::TokenIssued { scopes } => return t!(events.token_created, scopes = scopes.join(", ")),
+            Self::TokenRotated { previous_hours } => return rotated(t!(events.secret_of_token), *previous_hours),
+            Self::TokenRevoked => t!(events.token_revoked),
             Self::ServiceAccountCreated { scopes } => {
-                return format!("created the service account for {}", scopes.join(", "));
+                return t!(events.service_account_created, scopes = scopes.join(", "));
             }
             Self::WebhookCreated { host, events } => {
-                let what = if *events == ["*"] { "all events".to_owned() } else { events.join(", ") };
-                return format!("created the webhook that sends {what} to {host}");
+                let what = if *events == ["*"] { t!(events.all_events).to_owned() } else { events.join(", ") };
+                return t!(events.webhook_created, events = what, host);
             }
-            Self::WebhookDeleted => "deleted the webhook",
-            Self::WebhookSecretRotated { previous_hours } => return rotated("webhook", *previous_hours),
+            Self::WebhookDeleted => t!(events.webhook_deleted),
+            Self::WebhookSecretRotated { previous_hours } => {
+                return rotated(t!(events.secret_of_webhook), *previous_hours);
+            }
             Self::ExecutorCreated { host, actions } => {
-                let what = if actions.is_empty() { "all approved requests".to_owned() } else { actions.join(", ") };
-                return format!("added the executor at {host} to run {what}");
+                let what =
+                    if actions.is_empty() { t!(events.all_approved_requests).to_owned() } else { actions.join(", ") };
+                return t!(events.executor_created, host, actions = what);
             }
-            Self::ExecutorDeleted => "removed the executor, so requesters run their own requests again",
-            Self::ExecutorSecretRotated { previous_hours } => return rotated("executor", *previous_hours),
-            Self::WebhookDisabled { says } => return format!("disabled the webhook: {says}"),
-            Self::OrganizationCreated => "created the organization",
+            Self::ExecutorDeleted => t!(events.executor_deleted),
+            Self::ExecutorSecretRotated { previous_hours } => {
+                return rotated(t!(events.secret_of_executor), *previous_hours);
+            }
+            Self::WebhookDisabled { says } => return t!(events.webhook_disabled, reason = says),
+            Self::OrganizationCreated => t!(events.organization_created),
             Self::PayloadsRemoved { count, months } => {
-                let requests = count_of(usize::try_from(*count).unwrap_or(usize::MAX), "request");
-                let months = count_of(usize::try_from(*months).unwrap_or(usize::MAX), "month");
-                return format!("removed the payloads of {requests} after {months}");
+                let months = t!(time.months, count = *months);
+                return t!(events.payloads_removed, count = *count, months);
             }
             Self::AuditExported { format, filter, through } => {
                 return match filter.as_str() {
-                    "" => format!("exported the whole audit log, up to #{through}, as {format}"),
-                    filter => format!("exported part of the audit log, up to #{through}, as {format}: {filter}"),
+                    "" => t!(events.audit_exported, through, format),
+                    filter => t!(events.audit_exported_in_part, through, format, filter),
                 };
             }
             Self::AuditBroken { says, .. } => {
-                return format!("found the audit log broken: {says}");
+                return t!(events.audit_broken, fault = says);
             }
         };
         fixed.to_owned()
@@ -250,12 +244,12 @@ impl Happening {
     pub fn doer(&self) -> String {
         match self {
             Self::RequestSucceeded { executor: Some(of), .. }
-            | Self::RequestFailed { executor: Some(of), given_up: None, .. } => format!("The executor of {of}"),
+            | Self::RequestFailed { executor: Some(of), given_up: None, .. } => t!(events.actor_executor, place = of),
             Self::BindingRemoved { by_administrator: true, .. }
             | Self::PasswordLinkCreated { by_administrator: true, .. }
             | Self::FactorRemoved { .. }
             | Self::ProviderUnlinked
-            | Self::LoginLinkCreated => "The server's administrator".to_owned(),
+            | Self::LoginLinkCreated => t!(events.actor_administrator).to_owned(),
             Self::MemberSynced { provider, .. } => provider.clone(),
             _ => "Countersign".to_owned(),
         }
@@ -289,26 +283,26 @@ impl Happening {
 
 /// Who started the job that opened a request, to follow what it did: " for a job that Bo started".
 pub(super) fn job(triggered_by: Option<&TriggerRef>) -> String {
-    let name = triggered_by.map(|by| if by.name.is_empty() { "an unknown person" } else { &by.name });
-    name.map(|name| format!(" for a job that {name} started")).unwrap_or_default()
+    let name = triggered_by.map(|by| if by.name.is_empty() { t!(events.unknown_person) } else { &by.name });
+    name.map(|name| t!(events.for_job, name)).unwrap_or_default()
 }
 
 /// "the passkey Laptop"; "an authenticator app" where it has the name of its kind.
 fn device(factor: Factor, name: &str) -> String {
     let kind = factor.name();
     match factor {
-        _ if !name.eq_ignore_ascii_case(kind) => format!("the {kind} {name}"),
-        Factor::Passkey => format!("a {kind}"),
-        Factor::Code => format!("an {kind}"),
+        _ if !name.eq_ignore_ascii_case(kind) => t!(events.device_named, kind, name),
+        Factor::Passkey => t!(events.device_passkey, kind),
+        Factor::Code => t!(events.device_app, kind),
     }
 }
 
 fn rotated(whose: &str, previous_hours: u32) -> String {
     if previous_hours == 0 {
-        return format!("rotated the {whose}'s secret, and the previous one stopped working at once");
+        return t!(events.rotated_at_once, owner = whose);
     }
     let hours = length_in_words(TimeDelta::hours(previous_hours.into()));
-    format!("rotated the {whose}'s secret, and the previous one works for another {hours}")
+    t!(events.rotated_with_overlap, owner = whose, duration = hours)
 }
 
 fn named(policies: &[PolicyRef]) -> String {
@@ -316,10 +310,11 @@ fn named(policies: &[PolicyRef]) -> String {
 }
 
 fn reevaluated(policies: &[PolicyRef], dropped: &[PolicyRef], unconfirmed: &[MemberRef]) -> String {
-    let newer = policies.iter().map(|policy| format!("version {} of {} applies", policy.version, policy.name));
-    let freed = dropped.iter().map(|policy| format!("{} no longer applies", policy.name));
-    let again = unconfirmed.iter().map(|member| format!("{} must approve again and confirm it", member.name));
-    format!("updated the policies of the request: {}", newer.chain(freed).chain(again).collect::<Vec<_>>().join(", "))
+    let newer =
+        policies.iter().map(|policy| t!(events.version_applies, version = policy.version, policy = policy.name));
+    let freed = dropped.iter().map(|policy| t!(events.no_longer_applies, policy = policy.name));
+    let again = unconfirmed.iter().map(|member| t!(events.must_approve_again, name = member.name));
+    t!(events.reevaluated, changes = newer.chain(freed).chain(again).collect::<Vec<_>>().join(", "))
 }
 
 /// What break-glass skipped: "skipped Production (version 2), the freeze of production".
@@ -327,9 +322,10 @@ pub(crate) fn bypassed<'a>(
     policies: impl IntoIterator<Item = &'a PolicyRef>,
     freezes: impl IntoIterator<Item = &'a String>,
 ) -> String {
-    let policies = policies.into_iter().map(|policy| format!("{} (version {})", policy.name, policy.version));
-    let freezes = freezes.into_iter().map(|freeze| format!("the freeze of {}", frozen(freeze).0));
-    format!("skipped {}", policies.chain(freezes).collect::<Vec<_>>().join(", "))
+    let policies =
+        policies.into_iter().map(|policy| t!(events.skipped_policy, policy = policy.name, version = policy.version));
+    let freezes = freezes.into_iter().map(|freeze| t!(events.skipped_freeze, environment = frozen(freeze).0));
+    t!(events.skipped, checks = policies.chain(freezes).collect::<Vec<_>>().join(", "))
 }
 
 /// What a freeze in words ("production is frozen: Quarter end") froze, and why.

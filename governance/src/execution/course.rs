@@ -95,11 +95,11 @@ impl GivenUp {
     pub fn says(&self) -> String {
         match self {
             Self::Unacknowledged { minutes } => {
-                format!("the executor did not acknowledge the request within {}", in_words(*minutes))
+                t!(requests.executor_unacknowledged, duration = in_words(*minutes))
             }
-            Self::Unreported { minutes } => format!("the executor reported no result within {}", in_words(*minutes)),
-            Self::Refused { status } => format!("refused by the executor: HTTP {status}"),
-            Self::Removed => "the executor was removed or disabled before it acknowledged the request".to_owned(),
+            Self::Unreported { minutes } => t!(requests.executor_unreported, duration = in_words(*minutes)),
+            Self::Refused { status } => t!(requests.executor_refused, status),
+            Self::Removed => t!(requests.executor_removed).to_owned(),
         }
     }
 
@@ -108,19 +108,17 @@ impl GivenUp {
         match self {
             Self::Unacknowledged { minutes } => {
                 let after = in_words(*minutes);
-                format!("gave up waiting for the executor of {of} after {after}: it did not acknowledge the request")
+                t!(events.gave_up_unacknowledged, place = of, duration = after)
             }
             Self::Unreported { minutes } => {
                 let after = in_words(*minutes);
-                format!("gave up waiting for the executor of {of} after {after}: it reported no result")
+                t!(events.gave_up_unreported, place = of, duration = after)
             }
             Self::Refused { status } => {
-                format!("marked the request as failed: the executor of {of} refused it with HTTP {status}")
+                t!(events.executor_refused, place = of, status)
             }
             Self::Removed => {
-                format!(
-                    "marked the request as failed: the executor of {of} was removed or disabled before it acknowledged it"
-                )
+                t!(events.executor_gone, place = of)
             }
         }
     }
@@ -154,7 +152,7 @@ pub enum CalledBack {
 
 /// The execution has its result already, or its time is over: a report changes nothing any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("this execution has ended, so its callback is no longer valid")]
+#[error("{}", t!(refusals.callback_spent))]
 pub struct Spent;
 
 impl Course {

@@ -96,22 +96,22 @@ impl<'a> Stuck<'a> {
 
     fn told(&self) -> PolicyImpact {
         let what = match (self.changes, self.break_glass) {
-            (true, true) => "change or remove this policy, or start break-glass,",
-            (true, false) => "change or remove this policy",
-            (false, _) => "start break-glass",
+            (true, true) => t!(impact.locked_policy_and_break_glass),
+            (true, false) => t!(impact.locked_policy),
+            (false, _) => t!(impact.locked_break_glass),
         };
         let always = |span: &Span| span.began_before && span.goes_on;
         let until = |span: &Span| {
-            let start = format!("from {} {} ", span.from.day(), span.from.clock());
+            let start = t!(impact.starting, day = span.from.day(), time = span.from.clock());
             let start = if span.began_before { "" } else { start.as_str() };
             let (day, clock) = (span.to.day(), span.to.clock());
-            format!("{start}until {day} {clock} ({}), and again whenever it applies", self.zone)
+            t!(impact.until_time, start, day, time = clock, zone = self.zone)
         };
         let when = match self.spans.first() {
             Some(span) if !always(span) => until(span),
-            _ => "until more people can approve".to_owned(),
+            _ => t!(impact.until_more_approvers).to_owned(),
         };
-        let says = format!("no one could {what} {when}");
+        let says = t!(impact.lockout, what, when);
         let reasons = std::iter::once(says).chain(self.why.iter().cloned()).collect();
         PolicyImpact { id: self.policy.id, name: self.policy.template.name.clone(), reasons }
     }

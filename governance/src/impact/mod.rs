@@ -9,7 +9,6 @@ use crate::evaluation::feasibility::{in_vain, newly_impossible};
 use crate::ids::{MemberId, RequestId, TemplateId};
 use crate::payload::Digest;
 use crate::people::{Member, Requesters, Roster};
-use crate::policy::quorum::count_of;
 use crate::policy::{Mode, Policy, PolicySet};
 use crate::request::{Request, StateName};
 use serde::{Deserialize, Serialize};
@@ -42,12 +41,13 @@ pub struct MemberImpact {
 impl MemberImpact {
     /// What changes between two states of a member.
     pub fn between(before: &Member, after: &Member, roster: &Roster) -> Self {
-        let joins = after.teams.difference(&before.teams).map(|id| format!("joins {}", roster.team_name(*id)));
-        let leaves = before.teams.difference(&after.teams).map(|id| format!("leaves {}", roster.team_name(*id)));
+        let joins = after.teams.difference(&before.teams).map(|id| t!(impact.joins_team, team = roster.team_name(*id)));
+        let leaves =
+            before.teams.difference(&after.teams).map(|id| t!(impact.leaves_team, team = roster.team_name(*id)));
         let gets = after.roles.difference(&before.roles);
-        let gets = gets.map(|id| format!("gets the org role {}", roster.role_name(*id)));
+        let gets = gets.map(|id| t!(impact.gets_role, role = roster.role_name(*id)));
         let loses = before.roles.difference(&after.roles);
-        let loses = loses.map(|id| format!("loses the org role {}", roster.role_name(*id)));
+        let loses = loses.map(|id| t!(impact.loses_role, role = roster.role_name(*id)));
         let changes = joins.chain(leaves).chain(gets).chain(loses).collect();
         Self { id: before.id, name: before.name.clone(), changes }
     }
@@ -89,9 +89,9 @@ impl Impact {
     /// What the change would do, in a few words.
     pub fn says(&self) -> String {
         if self.blocks() || self.members.is_empty() {
-            return "this change would block some approvals".to_owned();
+            return t!(impact.blocks_approvals).to_owned();
         }
-        format!("this change would update {}", count_of(self.members.len(), "member"))
+        t!(impact.updates_members, count = self.members.len())
     }
 
     /// What a confirmation names: who confirms has seen exactly this.

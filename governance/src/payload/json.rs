@@ -29,9 +29,9 @@ pub enum JsonError {
     #[error(transparent)]
     Syntax(#[from] serde_json::Error),
     /// People would read one of the two values, and a program take the other.
-    #[error("the key `{0}` appears twice")]
+    #[error("{}", t!(payloads.key_twice, key = .0))]
     Twice(String),
-    #[error("must not be nested more than {} levels deep", DEPTH_MOST)]
+    #[error("{}", t!(payloads.too_deep, max = DEPTH_MOST))]
     Deep,
 }
 

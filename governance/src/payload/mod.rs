@@ -38,7 +38,7 @@ impl fmt::Debug for Digest {
 
 /// The text is no digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("must be `sha256:` and 64 hexadecimal digits")]
+#[error("{}", t!(payloads.digest_invalid))]
 pub struct BadDigest;
 
 impl FromStr for Digest {
@@ -106,7 +106,7 @@ impl<'de> Deserialize<'de> for Payload {
                 let before = before.map(|before| before.read()).transpose().map_err(D::Error::custom)?;
                 Ok(Self::Text { media_type, text, before })
             }
-            _ => Err(D::Error::custom("a payload has `json`, or `text` with `mediaType`")),
+            _ => Err(D::Error::custom(t!(payloads.shape_invalid))),
         }
     }
 }

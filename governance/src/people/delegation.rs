@@ -54,27 +54,27 @@ impl Delegation {
         let delegate = roster.member_name(self.to);
         let account = [self.from, self.to].into_iter().find_map(|id| roster.service_account(id));
         if let Some(account) = account {
-            errors.add("delegate", format!("{} is a service account. Only people can approve", account.name));
+            errors.add("delegate", t!(people.delegate_is_service_account, name = account.name));
         } else if self.to == self.from {
-            errors.add("delegate", "must be someone else");
+            errors.add("delegate", t!(people.delegate_is_self));
         } else if roster.active(self.to).is_none() {
-            errors.add("delegate", format!("{delegate} is deactivated. Choose someone else"));
+            errors.add("delegate", t!(people.delegate_deactivated, delegate));
         } else if let Some(other) = away(self.to) {
             let until = day_in_words(other.last);
-            errors.add("delegate", format!("{delegate} is away until {until}. Choose someone else, or other days"));
+            errors.add("delegate", t!(people.delegate_away, delegate, until));
         }
         if self.first < today {
-            errors.add("firstDay", format!("must be today, {today}, or later"));
+            errors.add("firstDay", t!(people.first_day_in_past, today));
         } else if self.first - today > AHEAD {
-            errors.add("firstDay", format!("must be at most {} days from now", AHEAD.num_days()));
+            errors.add("firstDay", t!(people.first_day_too_late, days = AHEAD.num_days()));
         } else if let Some(other) = away(self.from) {
             let (to, last) = (roster.member_name(other.to), day_in_words(other.last));
-            errors.add("firstDay", format!("{to} already approves for you until {last}. End that delegation first"));
+            errors.add("firstDay", t!(people.delegation_overlaps, delegate = to, until = last));
         }
         if self.last < self.first {
-            errors.add("lastDay", "must be the first day or later");
+            errors.add("lastDay", t!(people.last_day_too_early));
         } else if self.last - self.first >= LONGEST {
-            errors.add("lastDay", format!("must be at most {} days after the first day", LONGEST.num_days() - 1));
+            errors.add("lastDay", t!(people.last_day_too_late, days = LONGEST.num_days() - 1));
         }
         errors.or(())
     }

@@ -59,27 +59,27 @@ impl BindingEntry {
     pub fn place(&self, directory: &Directory, holder: &str) -> Result<Place, (&'static str, String)> {
         match (self.organization, &self.project, &self.environment, &self.cluster) {
             (Some(true), None, None, None) => Ok(Place::Organization),
-            (Some(false), None, None, None) => Err(("organization", "must be true, or left out".to_owned())),
+            (Some(false), None, None, None) => Err(("organization", t!(policy_files.organization_not_true).to_owned())),
             (None, Some(text), None, None) => {
                 let found = directory.find_project(text).map(|project| Place::Project(project.id));
                 let known = directory.projects().map(|project| project.slug.clone());
-                found.ok_or_else(|| ("project", unknown(holder, "project", text, known)))
+                found.ok_or_else(|| ("project", unknown(holder, t!(policy_files.noun_project), text, known)))
             }
             (None, None, Some(text), None) => {
                 let found = directory.find_environment_path(text);
                 found.map(|environment| Place::Environment(environment.id)).ok_or_else(|| {
                     let known = directory.environments().map(|environment| full_name(environment, directory));
-                    let says = unknown(holder, "environment", text, known);
-                    ("environment", format!("{says}. Write it as project/environment"))
+                    let says = unknown(holder, t!(policy_files.noun_environment), text, known);
+                    ("environment", t!(policy_files.environment_unknown, not_found = says))
                 })
             }
             (None, None, None, Some(text)) => {
                 let found = directory.find_cluster(text).map(|cluster| Place::Cluster(cluster.id));
                 let known = directory.clusters().map(|cluster| cluster.slug.clone());
-                found.ok_or_else(|| ("cluster", unknown(holder, "cluster", text, known)))
+                found.ok_or_else(|| ("cluster", unknown(holder, t!(policy_files.noun_cluster), text, known)))
             }
             _ => {
-                let says = "must have exactly one of `organization: true`, `project`, `environment`, `cluster`";
+                let says = t!(policy_files.binding_needs_one_place);
                 Err(("", says.to_owned()))
             }
         }
@@ -99,17 +99,14 @@ pub(crate) fn unknown(holder: &str, noun: &str, text: &str, known: impl Iterator
     let (mut known, key): (Vec<String>, _) = (known.collect(), names::key(text));
     let same: Vec<&str> = known.iter().map(String::as_str).filter(|name| names::has_key(name, &key)).collect();
     if same.len() > 1 {
-        return format!(
-            "`{text}` is the name of more than one {noun}: {}. Write it exactly like one of them",
-            same.join(", ")
-        );
+        return t!(policy_files.ambiguous, text, noun, matches = same.join(", "));
     }
     known.truncate(LISTED + 1);
     if known.is_empty() {
-        return format!("{noun} `{text}` not found: {holder} has none");
+        return t!(policy_files.not_found_none, noun, text, holder);
     }
     if known.len() > LISTED {
         known[LISTED] = "…".to_owned();
     }
-    format!("{noun} `{text}` not found: {holder} has {}", known.join(", "))
+    t!(policy_files.not_found, noun, text, holder, known = known.join(", "))
 }

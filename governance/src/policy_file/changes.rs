@@ -10,7 +10,7 @@ use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicyBody,
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-const HOLDER: &str = "this organization";
+const HOLDER: &str = t!(policy_files.holder_organization);
 
 /// A policy of the file.
 struct Named<'a> {
@@ -114,7 +114,7 @@ impl PolicyFile {
             };
             let key = action.definition.action;
             if !named.insert(key) {
-                let says = format!("`{key}` is the key of another action in this file, too. Keys must differ");
+                let says = t!(policy_files.action_key_twice, key);
                 errors.add(format!("actions[{number}].key"), says);
                 continue;
             }
@@ -156,12 +156,15 @@ impl PolicyFile {
                 _ => new.insert(names::key(name)),
             };
             if !first {
-                let says = format!("`{name}` is the name of another policy in this file, too. Names must differ");
+                let says = t!(policy_files.policy_name_twice, name);
                 errors.add(format!("policies[{number}].name"), says);
             }
             if there.len() > 1 {
                 let known = there.iter().map(|policy| policy.template.name.clone());
-                errors.add(format!("policies[{number}].name"), unknown(HOLDER, "policy", name, known));
+                errors.add(
+                    format!("policies[{number}].name"),
+                    unknown(HOLDER, t!(policy_files.noun_policy), name, known),
+                );
             }
             gone_actions(number, body, &own.gone, errors);
             let there = there.first().copied();
@@ -198,15 +201,18 @@ impl PolicyFile {
                 // All of them for each binding would be many.
                 let some = if found.is_empty() { policies.iter().take(LISTED + 1).collect() } else { found };
                 let known = some.into_iter().map(|policy| policy.name.to_owned());
-                errors.add(at("policy"), unknown("this file", "policy", &entry.policy, known));
+                errors.add(
+                    at("policy"),
+                    unknown(t!(policy_files.holder_file), t!(policy_files.noun_policy), &entry.policy, known),
+                );
                 continue;
             };
             let (Some(place), Some(scope)) = (place, policy.scope) else { continue };
             if place.scope() != scope {
-                let says = format!("`{}` has the scope {scope}, so you can bind it only with `{scope}`", policy.name);
+                let says = t!(policy_files.binding_wrong_scope, policy = policy.name, scope);
                 errors.add(at(place.scope().word()), says);
             } else if all.iter().any(|other| other.policy == policy.id && other.place == place) {
-                errors.add(at(""), format!("`{}` is already bound there, above in this file", policy.name));
+                errors.add(at(""), t!(policy_files.bound_twice, policy = policy.name));
             } else {
                 all.push(Wanted { policy: policy.id, version: policy.version, place, mode: entry.mode });
             }
@@ -220,7 +226,7 @@ fn gone_actions(number: usize, body: &PolicyBody, gone: &BTreeSet<Action>, error
     for (field, keys) in [("actions", &body.actions), ("exceptActions", &body.except_actions)] {
         let named = keys.iter().filter_map(|key| key.trim().to_ascii_lowercase().parse::<Action>().ok());
         for action in named.filter(|action| gone.contains(action)) {
-            let says = format!("`{action}` isn't under `actions` in this file. Add it there, or remove it here");
+            let says = t!(policy_files.action_not_in_file, action);
             errors.add(format!("policies[{number}].{field}"), says);
         }
     }

@@ -141,18 +141,18 @@ impl Planned {
         let place = places.join(", ");
         let mode = mode.map_or("", Mode::word);
         match (self.change, self.version) {
-            (Verb::Save, Some(version)) => format!("Save version {version} of {policy}"),
-            (Verb::Create, _) => format!("Create {policy}"),
-            (Verb::Save, None) => format!("Save a new version of {policy}"),
-            (Verb::Archive, _) if places.is_empty() => format!("Archive {policy}"),
-            (Verb::Archive, _) => format!("Archive {policy}, which ends its bindings to {place}"),
-            (Verb::Bind, _) => format!("Bind {policy} to {place} ({mode})"),
-            (Verb::SetMode, _) => format!("Set {policy} at {place} to {mode}"),
-            (Verb::Unbind, _) => format!("Unbind {policy} from {place}"),
-            (Verb::CreateAction, _) => format!("Create the action {policy}{}", self.key()),
-            (Verb::ChangeAction, _) => format!("Change the action {policy}{}", self.key()),
-            (Verb::ArchiveAction, _) => format!("Archive the action {policy}{}", self.key()),
-            (Verb::RestoreAction, _) => format!("Restore the action {policy}{}", self.key()),
+            (Verb::Save, Some(version)) => t!(policy_files.save_version, version, policy),
+            (Verb::Create, _) => t!(policy_files.create, policy),
+            (Verb::Save, None) => t!(policy_files.save, policy),
+            (Verb::Archive, _) if places.is_empty() => t!(policy_files.archive, policy),
+            (Verb::Archive, _) => t!(policy_files.archive_bound, policy, places = place),
+            (Verb::Bind, _) => t!(policy_files.bind, policy, place, mode),
+            (Verb::SetMode, _) => t!(policy_files.set_mode, policy, place, mode),
+            (Verb::Unbind, _) => t!(policy_files.unbind, policy, place),
+            (Verb::CreateAction, _) => t!(policy_files.create_action, action = policy, key = self.key()),
+            (Verb::ChangeAction, _) => t!(policy_files.change_action, action = policy, key = self.key()),
+            (Verb::ArchiveAction, _) => t!(policy_files.archive_action, action = policy, key = self.key()),
+            (Verb::RestoreAction, _) => t!(policy_files.restore_action, action = policy, key = self.key()),
         }
     }
 
@@ -163,7 +163,10 @@ impl Planned {
 
     /// All of it on one line: "Save version 3 of Production Deploy Gate. Weaker. Approvals: 1 (was: 2)".
     pub fn line(&self) -> String {
-        let fields = self.fields.iter().map(|FieldChange { field, was, is }| format!("{field}: {is} (was: {was})"));
+        let fields = self
+            .fields
+            .iter()
+            .map(|FieldChange { field, was, is }| t!(policy_files.field_change, field, new = is, old = was));
         let fields = fields.collect::<Vec<_>>().join("; ");
         // What changes is told by what differs, what is new by what it says.
         let more = if fields.is_empty() { self.says.clone() } else { Some(fields) };

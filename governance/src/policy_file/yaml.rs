@@ -10,13 +10,13 @@ impl PolicyFile {
     /// # Errors
     /// The place at which its shape is wrong, with line, column and field.
     pub fn read(text: &str) -> Result<Self, Problem> {
-        let empty = "the file is empty. A policy file has `policies` and `bindings`";
+        let empty = t!(policy_files.empty);
         let mut documents = documents::<Self>(text, empty)?.into_iter();
         let (first, second) = (documents.next(), documents.next());
         match (first, second) {
             (Some(first), None) => Ok(first.value),
             (_, Some(second)) => {
-                Err(Problem::at(text, second.number, &Path::default(), "a policy file can have only one document"))
+                Err(Problem::at(text, second.number, &Path::default(), t!(policy_files.several_documents)))
             }
             (None, None) => Err(Problem::at(text, 1, &Path::default(), empty)),
         }
@@ -39,8 +39,7 @@ impl PolicyFile {
 pub(crate) fn open_to_everyone(text: &str, document: usize, tree: &Tree) -> Vec<Problem> {
     let Some(Tree::List(policies)) = tree.get("policies") else { return Vec::new() };
     let empty = policies.iter().enumerate().filter(|(_, policy)| policy.get("approvers").is_some_and(Tree::is_nothing));
-    let says = "is empty, so everyone who can review requests can approve. Add `users`, `teams` or `orgRoles`, or \
-                remove this key";
+    let says = t!(policy_files.approvers_empty);
     let problem = |(number, _): (usize, &Tree)| {
         Problem::at(text, document, &Path::of("policies").index(number).key("approvers"), says)
     };

@@ -24,7 +24,7 @@ impl Request {
     pub fn nudged(&self, by: MemberId, roster: &Roster) -> Result<Vec<MemberId>, Refusal> {
         let mut all: Vec<MemberId> = self.finishers(roster).into_iter().collect();
         if all == [by] {
-            return Err(Refusal::NobodyToNudge("only you can still approve it".to_owned()));
+            return Err(Refusal::NobodyToNudge(t!(refusals.only_you_can_approve).to_owned()));
         }
         all.retain(|id| *id != by);
         if all.is_empty() {
@@ -36,8 +36,8 @@ impl Request {
             });
             let reasons: Vec<String> = reasons.collect();
             let says = match reasons.as_slice() {
-                [] if self.quorum_holds(roster) => "it has all approvals".to_owned(),
-                [] => "everyone who can approve it has already decided".to_owned(),
+                [] if self.quorum_holds(roster) => t!(refusals.has_all_approvals).to_owned(),
+                [] => t!(refusals.everyone_decided).to_owned(),
                 reasons => reasons.join("; "),
             };
             return Err(Refusal::NobodyToNudge(says));

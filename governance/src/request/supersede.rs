@@ -105,7 +105,7 @@ impl Request {
             return Some(Outcome::new(self, actor, now, superseded));
         }
         self.state = State::Cancelled { at: now, by: newer.requester };
-        let comment = format!("Superseded by #{}", newer.number);
+        let comment = t!(requests.superseded_comment, number = newer.number);
         Some(Outcome::new(self, actor, now, superseded).and(actor, now, Happening::RequestCancelled { comment }))
     }
 }

@@ -27,8 +27,8 @@ pub enum Difference {
 impl fmt::Display for Difference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Action => "a different action",
-            Self::Payload => "a different payload",
+            Self::Action => t!(requests.different_action),
+            Self::Payload => t!(requests.different_payload),
         })
     }
 }
@@ -69,20 +69,22 @@ impl From<&Request> for Matter {
 pub fn check_together(requests: &[Request]) -> Result<(), FieldErrors> {
     let no = |message: String| Err(FieldErrors::one("requests", message));
     if requests.is_empty() {
-        return no("choose at least one request".to_owned());
+        return no(t!(requests.choose_one).to_owned());
     }
     if requests.len() > TOGETHER_MOST {
-        return no(format!("choose at most {TOGETHER_MOST} requests"));
+        return no(t!(requests.choose_fewer, max = TOGETHER_MOST));
     }
     let matters: Vec<Matter> = requests.iter().map(Matter::from).collect();
     match Matter::of_all(&matters) {
         Ok(_) => Ok(()),
         Err(differ) => {
             let first = requests[0].number;
-            let named = differ.iter().map(|(place, how)| format!("#{} has {how}", requests[*place].number));
+            let named = differ
+                .iter()
+                .map(|(place, how)| t!(requests.request_differs, number = requests[*place].number, difference = how));
             let named: Vec<_> = named.collect();
             let named = named.join(", ");
-            no(format!("all requests must have the same action and payload. Unlike #{first}, {named}"))
+            no(t!(requests.not_alike, first, differences = named))
         }
     }
 }

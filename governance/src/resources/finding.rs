@@ -58,21 +58,25 @@ impl Directory {
     pub fn no_project(&self, text: &str) -> String {
         let named =
             self.projects_named(text).into_iter().map(|project| (project.slug.as_str(), project.id.to_string()));
-        missing("project", text, "", "Projects", named.collect())
+        missing(t!(resources.project_not_found, text), t!(resources.projects), text, named.collect())
     }
 
     /// Why a text finds no environment in a project, and what to do.
     pub fn no_environment(&self, project: Option<ProjectId>, text: &str) -> String {
         let named = self.environments_named(project, text).into_iter();
         let named = named.map(|environment| (environment.name.as_str(), environment.id.to_string())).collect();
-        missing("environment", text, if project.is_some() { " in this project" } else { "" }, "Projects", named)
+        let not_found = match project {
+            Some(_) => t!(resources.environment_not_in_project, text),
+            None => t!(resources.environment_not_found, text),
+        };
+        missing(not_found, t!(resources.environments), text, named)
     }
 
     /// Why a text finds no environment by `project/name`, and what to do.
     pub fn no_environment_path(&self, text: &str) -> String {
         match self.within_projects(text).next() {
             Some((project, name)) => self.no_environment(Some(project.id), name),
-            None => format!("environment `{text}` not found. Write it as project/environment, or use its id"),
+            None => t!(resources.environment_path_not_found, text),
         }
     }
 
@@ -80,7 +84,7 @@ impl Directory {
     pub fn no_cluster(&self, text: &str) -> String {
         let named =
             self.clusters_named(text).into_iter().map(|cluster| (cluster.slug.as_str(), cluster.id.to_string()));
-        missing("cluster", text, "", "Clusters", named.collect())
+        missing(t!(resources.cluster_not_found, text), t!(resources.clusters), text, named.collect())
     }
 
     fn projects_named(&self, text: &str) -> Vec<&Project> {
@@ -120,13 +124,6 @@ impl Directory {
 }
 
 /// Why a text finds nothing of a kind: no name is the same, or several are. `found` has their names and ids.
-fn missing(noun: &str, text: &str, within: &str, settings: &str, found: Vec<(&str, String)>) -> String {
-    if found.is_empty() {
-        let article = if noun.starts_with('e') { "an" } else { "a" };
-        return format!(
-            "{noun} `{text}` not found{within}. Check the spelling, or add it as another name of {article} {noun} in \
-             Settings → {settings}"
-        );
-    }
-    names::ambiguous(&format!("{noun}s"), text, &found)
+fn missing(not_found: String, kind: &str, text: &str, found: Vec<(&str, String)>) -> String {
+    if found.is_empty() { not_found } else { names::ambiguous(kind, text, &found) }
 }

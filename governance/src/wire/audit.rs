@@ -81,14 +81,11 @@ impl VerificationView {
     pub fn says(&self) -> String {
         let Self { verified, swept, swept_at, checked_at, .. } = self;
         match checked_at {
-            None => "The audit log hasn't been verified yet.".to_owned(),
+            None => t!(audit.not_verified).to_owned(),
             Some(_) if *swept == 0 && swept_at == checked_at => {
-                format!("The whole audit log is verified, up to #{verified}. Nothing was changed.")
+                t!(audit.verified, verified)
             }
-            Some(_) => format!(
-                "The audit log is verified from #1 to #{swept}, and new events up to #{verified}. The rest is verified \
-                 in the background, or when you verify it again."
-            ),
+            Some(_) => t!(audit.verified_in_part, swept, verified),
         }
     }
 }

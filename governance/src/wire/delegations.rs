@@ -65,7 +65,7 @@ impl DelegationView {
     /// Its days: "8 June 2026 to 12 June 2026", or the only one.
     pub fn days(&self) -> String {
         let (first, last) = (day_in_words(self.first_day), day_in_words(self.last_day));
-        if first == last { first } else { format!("{first} to {last}") }
+        if first == last { first } else { t!(people.delegation_days, first, last) }
     }
 }
 
@@ -103,9 +103,9 @@ impl Absence {
     /// "Ana is away until 12 June 2026. Bo can approve for Ana."
     pub fn says(&self) -> String {
         let name = &self.member.name;
-        let away = format!("{name} is away until {}.", day_in_words(self.until));
+        let away = t!(people.away, name, day = day_in_words(self.until));
         match &self.delegate {
-            Some(delegate) => format!("{away} {} can approve for {name}.", delegate.name),
+            Some(delegate) => t!(people.away_with_delegate, away, delegate = delegate.name, name),
             None => away,
         }
     }

@@ -298,13 +298,13 @@ impl TokenScope {
     /// What it allows, in a few words.
     pub const fn says(self) -> &'static str {
         match self {
-            Self::RequestsOpen => "Request approval",
-            Self::RequestsRead => "See requests, policies, people and resources",
-            Self::RequestsClaim => "Run and cancel requests",
-            Self::PoliciesManage => "Change policies and where they apply",
-            Self::DirectoryManage => "Change people, teams, roles and resources",
-            Self::AuditRead => "Read the audit log",
-            Self::TokensManage => "Create and revoke API tokens",
+            Self::RequestsOpen => t!(permissions.scope_requests_open),
+            Self::RequestsRead => t!(permissions.scope_requests_read),
+            Self::RequestsClaim => t!(permissions.scope_requests_claim),
+            Self::PoliciesManage => t!(permissions.scope_policies_manage),
+            Self::DirectoryManage => t!(permissions.scope_directory_manage),
+            Self::AuditRead => t!(permissions.scope_audit_read),
+            Self::TokensManage => t!(permissions.scope_tokens_manage),
         }
     }
 }

@@ -55,7 +55,7 @@ pub struct EventView {
 
 impl EventView {
     /// What stands in the place of a sentence where what happened cannot be read. Such an event stands out.
-    pub const UNREADABLE: &str = "this event can't be read";
+    pub const UNREADABLE: &str = t!(events.unreadable);
 
     /// Who did it, by name: a member, the executor that reported a result, or Countersign itself.
     pub fn who(&self) -> String {

@@ -77,8 +77,8 @@ impl ExecutorBody {
                 .find_cluster(&text)
                 .map(|cluster| Place::Cluster(cluster.id))
                 .ok_or_else(|| FieldErrors::one("cluster", directory.no_cluster(&text))),
-            (None, None) => Err(FieldErrors::one("project", "is required without a cluster")),
-            (Some(_), Some(_)) => Err(FieldErrors::one("cluster", "can't be combined with a project")),
+            (None, None) => Err(FieldErrors::one("project", t!(resources.executor_needs_target))),
+            (Some(_), Some(_)) => Err(FieldErrors::one("cluster", t!(resources.executor_has_two_targets))),
         }
     }
 
@@ -183,7 +183,7 @@ pub struct ExecutionView {
 
 impl ExecutionView {
     /// What `last_error` begins with where the request could not be claimed, so that nothing was handed over.
-    pub const NOT_CLAIMED: &str = "it could not be claimed: ";
+    pub const NOT_CLAIMED: &str = t!(requests.not_claimed);
 }
 
 /// An execution in an executor's list.

@@ -25,11 +25,11 @@ impl ErasureBody {
         let mut errors = FieldErrors::default();
         let name = required_line(&mut errors, "memberName", &self.member_name, 100);
         if !name.is_empty() && !same(&name, member) {
-            errors.add("memberName", format!("must be {member}"));
+            errors.add("memberName", t!(people.erasure_name_differs, member));
         }
         let reason = check_text("reason", &self.reason);
         match &reason {
-            Ok(reason) if reason.is_empty() => errors.add("reason", "is required"),
+            Ok(reason) if reason.is_empty() => errors.add("reason", t!(fields.required)),
             Ok(_) => {}
             Err(wrong) => errors.0.extend(wrong.0.clone()),
         }
@@ -54,15 +54,14 @@ impl Retention {
         if self.payload_months <= 120 {
             return Ok(self);
         }
-        Err(FieldErrors::one("payloadMonths", "must be 0 to 120"))
+        Err(FieldErrors::one("payloadMonths", t!(audit.retention_out_of_range)))
     }
 
     /// "for 12 months", "forever".
     pub fn says(self) -> String {
         match self.payload_months {
-            0 => "forever".to_owned(),
-            1 => "for 1 month".to_owned(),
-            months => format!("for {months} months"),
+            0 => t!(audit.kept_forever).to_owned(),
+            count => t!(audit.kept_for, count),
         }
     }
 }

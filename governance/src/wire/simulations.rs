@@ -76,7 +76,7 @@ impl SimulationBody {
     pub fn check(self, facts: &Facts, caller: MemberId, now: Timestamp) -> Result<Scenario, FieldErrors> {
         if self.reviews.len() > MOST_REVIEWS {
             // Not looked up at all: each is compared with everyone.
-            return Err(FieldErrors::one("reviews", format!("must be at most {MOST_REVIEWS}")));
+            return Err(FieldErrors::one("reviews", t!(requests.too_many_reviews, max = MOST_REVIEWS)));
         }
         let mut errors = FieldErrors::default();
         let mut member = |field: String, text: &str| {
@@ -93,7 +93,7 @@ impl SimulationBody {
             reviews.map(|(at, review)| (member(format!("reviews[{at}].by"), &review.by), review.verdict)).collect();
         let at = self.at.unwrap_or(now);
         if !YEARS.contains(&at.year()) {
-            errors.add("at", format!("must be in the years {} to {}", YEARS.start(), YEARS.end()));
+            errors.add("at", t!(requests.year_out_of_range, first = YEARS.start(), last = YEARS.end()));
         }
         let mut keep = |found: FieldErrors| errors.0.extend(found.0);
         let action = facts

@@ -116,7 +116,7 @@ impl<'de> Deserializer<'de> for Node<'_> {
                 Tree::List(items) => return visitor.visit_seq(Items { items: items.iter().enumerate(), node: &node }),
                 Tree::Scalar(_) if node.tree.is_nothing() => Vec::new(),
                 Tree::Scalar(scalar) => scalar.several().map_err(Wrong::new)?,
-                Tree::Map(_) => return Err(Wrong::new("must be a list. Start each entry with `- `")),
+                Tree::Map(_) => return Err(Wrong::new(t!(yaml.must_be_list))),
             };
             let text = |text: &str| Tree::Scalar(Scalar { text: text.to_owned(), kind: Kind::Text });
             let items: Vec<Tree> = items.into_iter().map(text).collect();
@@ -145,7 +145,7 @@ impl<'de> Deserializer<'de> for Node<'_> {
             return self.deserialize_map(visitor);
         }
         let known: Vec<String> = fields.iter().map(|field| format!("`{field}`")).collect();
-        let says = format!("must be a mapping with keys such as {}", known[..known.len().min(3)].join(", "));
+        let says = t!(yaml.must_be_mapping, keys = known[..known.len().min(3)].join(", "));
         Err(Wrong::new(says).at(|| self.place()))
     }
 
@@ -186,7 +186,7 @@ impl<'de> SeqAccess<'de> for Items<'_, '_> {
         let Some((index, tree)) = self.items.next() else { return Ok(None) };
         let node = Node { tree, field: self.node.field.index(index), written: self.node.written.index(index) };
         if matches!(tree, Tree::Scalar(Scalar { text, kind: Kind::Nothing }) if text.is_empty()) {
-            return Err(Wrong::new("is an empty item. Write a value, or remove its `-`").at(|| node.place()));
+            return Err(Wrong::new(t!(yaml.empty_item)).at(|| node.place()));
         }
         node.read_as(seed).map(Some)
     }
@@ -216,7 +216,7 @@ impl<'de> MapAccess<'de> for Entries<'_> {
         let read: Result<K::Value, Wrong> = if before == 0 {
             seed.deserialize(key.into_deserializer())
         } else {
-            Err(Wrong::new(format!("`{key}` appears twice. Each key can appear only once")))
+            Err(Wrong::new(t!(yaml.key_twice, key)))
         };
         read.map(Some).map_err(|wrong| wrong.at(|| place))
     }

@@ -36,7 +36,7 @@ impl Problem {
 /// `line:column: document 1: field: message`, to be set behind the file's name.
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}: document {}: ", self.line, self.column, self.document)?;
+        write!(f, "{}", t!(yaml.position, line = self.line, column = self.column, document = self.document))?;
         if !self.field.is_empty() {
             write!(f, "{}: ", self.field)?;
         }

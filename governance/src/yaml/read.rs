@@ -57,16 +57,13 @@ fn refused(text: &str, document: usize, wrong: Wrong) -> Problem {
 
 /// What the library says of a text that it cannot read, and what people can do.
 const ADVICE: [(&str, &str); 7] = [
-    (
-        "mapping values are not allowed",
-        "this `:` is out of place. Check the indentation, or quote text that contains `: `",
-    ),
-    ("did not find expected key", "this line doesn't fit the lines above. Check the indentation and the quotes"),
-    ("could not find expected ':'", "this key has no `:`. Check the line before, too"),
-    ("did not find expected node content", "a value can't be here. Check the brackets and the quotes"),
-    ("found unexpected end of stream", "the file ends within quotes or brackets"),
-    ("unknown anchor", "no value above has an anchor (`&`) with this name"),
-    ("invalid type", "a key must be text"),
+    ("mapping values are not allowed", t!(yaml.colon_out_of_place)),
+    ("did not find expected key", t!(yaml.line_does_not_fit)),
+    ("could not find expected ':'", t!(yaml.colon_missing)),
+    ("did not find expected node content", t!(yaml.value_out_of_place)),
+    ("found unexpected end of stream", t!(yaml.ends_early)),
+    ("unknown anchor", t!(yaml.anchor_unknown)),
+    ("invalid type", t!(yaml.key_not_text)),
 ];
 
 /// What the library cannot read, with what to write instead where that is known.
@@ -79,10 +76,10 @@ fn unreadable(text: &str, document: usize, error: &yaml_serde::Error) -> Problem
     let letter = written.chars().nth(column.saturating_sub(1));
     let says = error.to_string();
     let message = match letter {
-        Some('\t') => "a tab can't indent a line. Use spaces".to_owned(),
-        Some('`') if written.starts_with("```") => "this line is Markdown. Remove it".to_owned(),
+        Some('\t') => t!(yaml.tab_indents).to_owned(),
+        Some('`') if written.starts_with("```") => t!(yaml.markdown_line).to_owned(),
         Some(letter) if says.contains("cannot start any token") => {
-            format!("text can't start with {letter}. Put it in quotes")
+            t!(yaml.needs_quotes, character = letter)
         }
         _ => {
             let advice = ADVICE.iter().find(|(theirs, _)| says.contains(theirs)).map(|(_, ours)| (*ours).to_owned());
@@ -101,7 +98,7 @@ fn no_break_space(text: &str, document: usize, line: usize) -> Option<Problem> {
         let (before, _) = written.split_once(":\u{a0}")?;
         let key = before.trim_start_matches([' ', '-']);
         let column = before.chars().count() + 2;
-        let message = format!("a no-break space follows `{key}:`. Use an ordinary space");
+        let message = t!(yaml.no_break_space, key);
         let plain = key.chars().all(char::is_alphanumeric);
         plain.then_some(Problem { document, line, column, field: String::new(), message })
     })

@@ -17,7 +17,7 @@ impl Scalar {
     /// The boolean that is meant.
     pub(super) fn truth(&self) -> Result<bool, String> {
         let meant = if let Kind::Truth(value) = self.kind { Some(value) } else { truth(&self.text) };
-        meant.ok_or_else(|| format!("must be true or false{}", self.instead()))
+        meant.ok_or_else(|| t!(yaml.must_be_boolean, found = self.instead()))
     }
 
     /// The whole number that is meant in a field, if only one can be.
@@ -30,16 +30,21 @@ impl Scalar {
             (Kind::Real(number), _) if number.fract() == 0.0 && number.abs() < 1e15 => Ok(number as i64),
             (_, Some(number)) => match i64::from_str_radix(text, 8).ok().filter(|octal| *octal != number) {
                 Some(octal) if text.trim_start_matches(['+', '-']).starts_with('0') => {
-                    Err(format!("`{text}` is {number} to some tools and {octal} to others. Write {number} or {octal}"))
+                    Err(t!(yaml.octal, text, number, octal))
                 }
                 _ => Ok(number),
             },
-            _ => Err(format!("must be {}{}{}", wanted(field), self.instead(), hour(field, text))),
+            _ => Err(t!(
+                yaml.must_be_number,
+                expected = wanted(field),
+                found = self.instead(),
+                advice = hour(field, text)
+            )),
         }
     }
 
     fn instead(&self) -> String {
-        if self.text.trim().is_empty() { String::new() } else { format!(", not `{}`", self.text.trim()) }
+        if self.text.trim().is_empty() { String::new() } else { t!(yaml.found_text, text = self.text.trim()) }
     }
 
     /// The texts that are meant where a list is wanted: one, or several between commas where that is certain.
@@ -51,7 +56,7 @@ impl Scalar {
         if parts.len() > 1 && parts.iter().all(code) {
             Ok(parts)
         } else if text.contains([',', ';', '\n']) {
-            Err(format!("must be a list. Write [{}], or [\"{text}\"] if it's one name", parts.join(", ")))
+            Err(t!(yaml.must_be_list_of_names, names = parts.join(", "), text))
         } else {
             Ok(vec![text])
         }
@@ -61,9 +66,9 @@ impl Scalar {
 /// What a field holds that wants a whole number.
 fn wanted(field: &str) -> &'static str {
     match field {
-        "startHour" => "a whole hour from 0 to 23",
-        "endHour" => "a whole hour from 0 to 24",
-        _ => "a whole number",
+        "startHour" => t!(yaml.kind_start_hour),
+        "endHour" => t!(yaml.kind_end_hour),
+        _ => t!(yaml.kind_number),
     }
 }
 
@@ -72,7 +77,7 @@ fn hour(field: &str, text: &str) -> String {
     let hour =
         text.strip_suffix(":00").or_else(|| text.strip_suffix('h')).and_then(|hour| hour.trim().parse::<u8>().ok());
     match hour.filter(|hour| *hour <= 24 && field.ends_with("Hour")) {
-        Some(hour) => format!(". Write {hour}"),
+        Some(hour) => t!(yaml.write_hour, hour),
         None => String::new(),
     }
 }

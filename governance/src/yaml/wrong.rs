@@ -41,8 +41,12 @@ impl fmt::Display for Wrong {
 impl std::error::Error for Wrong {}
 
 /// What types call a value that they want, and what people do.
-const KINDS: [(&str, &str); 4] =
-    [("a string", "text"), ("a sequence", "a list"), ("a boolean", "true or false"), ("a map", "a mapping")];
+const KINDS: [(&str, &str); 4] = [
+    ("a string", t!(yaml.kind_text)),
+    ("a sequence", t!(yaml.kind_list)),
+    ("a boolean", t!(yaml.kind_boolean)),
+    ("a map", t!(yaml.kind_mapping)),
+];
 
 impl Error for Wrong {
     fn custom<T: fmt::Display>(message: T) -> Self {
@@ -52,14 +56,14 @@ impl Error for Wrong {
     fn invalid_type(found: Unexpected, expected: &dyn Expected) -> Self {
         let expected = expected.to_string();
         let wanted = KINDS.iter().find(|(theirs, _)| *theirs == expected).map_or(expected.as_str(), |(_, ours)| ours);
-        let wanted = if wanted.starts_with("struct ") { "a mapping" } else { wanted };
+        let wanted = if wanted.starts_with("struct ") { t!(yaml.kind_mapping) } else { wanted };
         let found = match found {
-            Unexpected::Str(text) if !text.is_empty() => format!(", not `{text}`"),
-            Unexpected::Seq => ", not a list".to_owned(),
-            Unexpected::Map => ", not a mapping".to_owned(),
+            Unexpected::Str(text) if !text.is_empty() => t!(yaml.found_text, text),
+            Unexpected::Seq => t!(yaml.found_list).to_owned(),
+            Unexpected::Map => t!(yaml.found_mapping).to_owned(),
             _ => String::new(),
         };
-        Self::new(format!("must be {wanted}{found}"))
+        Self::new(t!(yaml.must_be, expected = wanted, found))
     }
 
     fn invalid_value(found: Unexpected, expected: &dyn Expected) -> Self {
@@ -68,6 +72,6 @@ impl Error for Wrong {
 
     fn unknown_variant(text: &str, known: &'static [&'static str]) -> Self {
         let known: Vec<String> = known.iter().map(|word| format!("`{word}`")).collect();
-        Self::new(format!("must be {}, not `{text}`", known.join(" or ")))
+        Self::new(t!(yaml.must_be_one_of, choices = known.join(" or "), text))
     }
 }

@@ -145,7 +145,7 @@ impl<'de> Deserialize<'de> for Tz {
         impl Visitor<'_> for Name {
             type Value = Tz;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a time zone, such as Europe/Istanbul")
+                f.write_str(t!(time.zone_expected))
             }
             fn visit_str<E: Error>(self, text: &str) -> Result<Tz, E> {
                 text.parse().map_err(E::custom)

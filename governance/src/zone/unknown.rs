@@ -24,16 +24,16 @@ impl Display for UnknownZone {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(name) = self;
         if name.is_empty() {
-            return f.write_str("choose a time zone, such as Europe/Istanbul");
+            return f.write_str(t!(time.choose_zone));
         }
-        write!(f, "Time zone `{name}` not found. ")?;
+        write!(f, "{}", t!(time.zone_not_found, name))?;
         let meant = match distance(name) {
             Some(hours) => fixed(&hours),
             None => nearest(name).map(|zone| zone.to_string()),
         };
         match meant {
-            Some(zone) => write!(f, "Did you mean {zone}?"),
-            None => f.write_str("Use a name such as Europe/Istanbul."),
+            Some(zone) => write!(f, "{}", t!(time.zone_did_you_mean, zone)),
+            None => f.write_str(t!(time.zone_use_name)),
         }
     }
 }
@@ -48,9 +48,8 @@ fn distance(text: &str) -> Option<String> {
 /// The zone that is always so many hours ahead of UTC. Its name has the opposite sign, so the answer says what it is.
 fn fixed(hours: &str) -> Option<String> {
     let hours: i8 = hours.parse().ok().filter(|hours| (-12..=14).contains(hours) && *hours != 0)?;
-    let unit = if hours.abs() == 1 { "hour" } else { "hours" };
-    let way = if hours > 0 { "ahead of" } else { "behind" };
-    Some(format!("Etc/GMT{:+}, which is {} {unit} {way} UTC", -hours, hours.abs()))
+    let (zone, count) = (format!("Etc/GMT{:+}", -hours), hours.abs());
+    Some(if hours > 0 { t!(time.zone_ahead, zone, count) } else { t!(time.zone_behind, zone, count) })
 }
 
 /// The zone whose city is written most like the text, or like its last part; none where more than every fourth letter

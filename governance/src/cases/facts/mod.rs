@@ -27,7 +27,7 @@ pub(super) fn of(document: &Document, errors: &mut Vec<Found>) -> (Facts, Vec<Fo
 }
 
 /// What holds the resources, in messages.
-const HOLDER: &str = "this document";
+const HOLDER: &str = t!(policy_files.holder_document);
 
 /// Ids are counters: nothing here outlives the run.
 fn nth(number: usize) -> Uuid {
@@ -36,12 +36,12 @@ fn nth(number: usize) -> Uuid {
 
 /// That there is no such project, and which there are.
 pub(super) fn unknown_project(text: &str, directory: &Directory) -> String {
-    unknown("project", text, directory.projects().map(|project| project.slug.clone()))
+    unknown(t!(policy_files.noun_project), text, directory.projects().map(|project| project.slug.clone()))
 }
 
 /// That there is no such cluster, and which there are.
 pub(super) fn unknown_cluster(text: &str, directory: &Directory) -> String {
-    unknown("cluster", text, directory.clusters().map(|cluster| cluster.slug.clone()))
+    unknown(t!(policy_files.noun_cluster), text, directory.clusters().map(|cluster| cluster.slug.clone()))
 }
 
 /// That there is no such thing, and which there are.

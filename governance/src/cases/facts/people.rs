@@ -59,7 +59,7 @@ pub(super) fn roster(document: &Document) -> Roster {
         let permissions = OrgRole {
             id: OrgRoleId(nth(roles.0.len() + number)),
             // No policy can name it: no name holds this character.
-            name: format!("\0permissions of {name}"),
+            name: t!(policy_tests.role_of_member, name),
             permissions: entry.permissions.clone().unwrap_or_else(both).into_iter().chain(holds(name)).collect(),
             built_in: false,
         };

@@ -28,20 +28,17 @@ pub(super) fn policies<'a>(
         let key = names::key(name);
         let twin = policies.iter().map(|(other, _)| *other).find(|other| names::has_key(other, &key));
         if policies.iter().any(|(other, _)| *other == name) {
-            errors.push(Found::new(
-                path.key("name"),
-                format!("`{name}` is the name of another policy, too. Names must differ"),
-            ));
+            errors.push(Found::new(path.key("name"), t!(policy_tests.policy_name_twice, name)));
         } else if let Some(twin) = twin {
             // Organizations can have such policies from before names were compared, and files that test them.
-            let message = format!("`{name}` and `{twin}` count as the same name. Rename one of them");
+            let message = t!(policy_tests.policy_names_alike, name, twin);
             warnings.push(Found::new(path.key("name"), message));
         }
         let template = body.check(roster, directory.actions()).map_err(|fields| {
             errors.extend(fields.0.into_iter().map(|error| Found::new(path.field(&error.field), error.message)));
         });
         if template.as_ref().is_ok_and(|template| template.quorum.asks_for_nothing()) {
-            let message = format!("the quorum of `{name}` requires nothing, so this policy can't be saved");
+            let message = t!(policy_tests.quorum_empty, policy = name);
             warnings.push(Found::new(path.key("quorum"), message));
         }
         let policy = template.ok().map(|template| Policy { id: TemplateId(nth(number)), version: 1, template });
@@ -66,7 +63,7 @@ pub(super) fn bindings(
         let found = names::find(policies.iter(), &entry.policy, |(name, _)| [*name]);
         let Some((name, policy)) = names::declared(&found, &entry.policy, |policy| policy.0) else {
             let known = policies.iter().map(|(name, _)| (*name).to_owned());
-            errors.push(Found::new(path.key("policy"), unknown("policy", &entry.policy, known)));
+            errors.push(Found::new(path.key("policy"), unknown(t!(policy_files.noun_policy), &entry.policy, known)));
             continue;
         };
         let (Ok(place), Some(policy)) = (place, policy) else { continue };
@@ -75,7 +72,7 @@ pub(super) fn bindings(
             let id = BindingId(nth(number));
             bindings.push(Binding { id, policy: policy.id, place, mode: entry.mode });
         } else {
-            let message = format!("`{name}` has the scope {scope}, so you can bind it only with `{scope}`");
+            let message = t!(policy_files.binding_wrong_scope, policy = name, scope);
             errors.push(Found::new(path.key(place.scope().word()), message));
         }
     }

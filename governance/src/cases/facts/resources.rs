@@ -36,7 +36,7 @@ pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directo
         for (name, entry) in entry.environments.iter() {
             let path = Path::of("projects").key(slug).key("environments").key(name);
             if environments.iter().any(|other| other.project == project && names::same(&other.name, name)) {
-                let message = "another environment of this project has this name. Capital letters make no difference";
+                let message = t!(policy_tests.environment_name_twice);
                 errors.push(Found::new(path.clone(), message));
             }
             let id = EnvironmentId(nth(environments.len()));
@@ -46,7 +46,8 @@ pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directo
                 (text, names::only(&found))
             });
             if let Some((text, None)) = hosting {
-                let message = unknown("cluster", text, clusters.iter().map(|cluster| cluster.slug.clone()));
+                let message =
+                    unknown(t!(policy_files.noun_cluster), text, clusters.iter().map(|cluster| cluster.slug.clone()));
                 errors.push(Found::new(path.key("cluster"), message));
             }
             environments.push(Environment {
@@ -83,7 +84,7 @@ fn actions(document: &Document, errors: &mut Vec<Found>) -> Actions {
         match body.check() {
             Ok(action) if actions.iter().any(|other| other.definition.action == action.definition.action) => {
                 let key = action.definition.action;
-                let message = format!("`{key}` is the key of another action, too. Keys must differ");
+                let message = t!(policy_tests.action_key_twice, key);
                 errors.push(Found::new(path.key("key"), message));
             }
             Ok(action) => actions.push(action),

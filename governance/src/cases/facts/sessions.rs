@@ -23,12 +23,12 @@ pub(super) fn sessions(
     for (number, entry) in document.break_glass.iter().enumerate() {
         let path = Path::of("breakGlass").index(number);
         if let Some(useless) = useless(entry) {
-            warnings.push(Found::new(path.clone(), format!("this session covers nothing: {useless}")));
+            warnings.push(Found::new(path.clone(), t!(policy_tests.session_useless, reason = useless)));
         }
         let holder = roster.find_member(&entry.holder);
         if holder.is_none() {
             let known = roster.members().map(|member| member.name.clone());
-            errors.push(Found::new(path.key("holder"), unknown("member", &entry.holder, known)));
+            errors.push(Found::new(path.key("holder"), unknown(t!(policy_files.noun_member), &entry.holder, known)));
         }
         let scope = entry.scope.places(directory, HOLDER).map_err(|fields| {
             errors.extend(fields.0.into_iter().map(|error| Found::new(path.field(&error.field), error.message)));
@@ -59,11 +59,11 @@ pub(super) fn sessions(
 
 fn useless(entry: &SessionEntry) -> Option<&'static str> {
     if entry.actions.is_empty() {
-        Some("no action")
+        Some(t!(policy_tests.session_no_action))
     } else if entry.scope == Default::default() {
-        Some("no place in its scope")
+        Some(t!(policy_tests.session_no_place))
     } else if entry.until <= entry.from {
-        Some("it ends before it starts")
+        Some(t!(policy_tests.session_ends_early))
     } else {
         None
     }

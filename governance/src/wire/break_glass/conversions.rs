@@ -233,16 +233,16 @@ impl LimitsBody {
         let mut errors = FieldErrors::default();
         let mut within = |field: &str, value: i64, least: i64, most: i64, unit: &str| {
             if !(least..=most).contains(&value) {
-                errors.add(field, format!("must be {least} to {most}{unit}"));
+                errors.add(field, t!(break_glass.limit_out_of_range, min = least, max = most, unit));
             }
         };
-        within("shortestMinutes", self.shortest_minutes, 1, 24 * 60, " minutes");
-        within("longestMinutes", self.longest_minutes, 1, 24 * 60, " minutes");
-        within("pauseMinutes", self.pause_minutes, 0, 7 * 24 * 60, " minutes");
+        within("shortestMinutes", self.shortest_minutes, 1, 24 * 60, t!(break_glass.unit_minutes));
+        within("longestMinutes", self.longest_minutes, 1, 24 * 60, t!(break_glass.unit_minutes));
+        within("pauseMinutes", self.pause_minutes, 0, 7 * 24 * 60, t!(break_glass.unit_minutes));
         within("sessionsAMonth", self.sessions_a_month, 1, 100, "");
-        within("reviewDays", self.review_days, 1, 90, " days");
+        within("reviewDays", self.review_days, 1, 90, t!(break_glass.unit_days));
         if errors.is_empty() && self.longest_minutes < self.shortest_minutes {
-            errors.add("longestMinutes", "must be at least the shortest length");
+            errors.add("longestMinutes", t!(break_glass.longest_too_short));
         }
         errors.or(())?;
         Ok(Limits {

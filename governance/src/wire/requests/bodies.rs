@@ -65,7 +65,7 @@ impl TargetBody {
                     target.project = Some(environment.project);
                 }
                 None if target.project.is_none() && errors.is_empty() => {
-                    errors.add("target.project", "is required with an environment");
+                    errors.add("target.project", t!(requests.project_required));
                 }
                 // Of an unknown project nobody knows the environments.
                 None if target.project.is_none() => {}
@@ -109,24 +109,26 @@ impl PayloadBody {
     pub fn check(self) -> Result<Payload, FieldErrors> {
         let mut errors = FieldErrors::default();
         let payload = match (self.json, self.text) {
-            (Some(_), Some(_)) | (None, None) => return Err(FieldErrors::one("payload", "needs either text or json")),
+            (Some(_), Some(_)) | (None, None) => {
+                return Err(FieldErrors::one("payload", t!(requests.payload_needs_content)));
+            }
             (Some(json), None) => {
                 if self.media_type.as_deref().is_some_and(|kind| kind != "application/json") {
-                    errors.add("payload.mediaType", "must be application/json with json, or left out");
+                    errors.add("payload.mediaType", t!(requests.media_type_not_json));
                 }
                 if [Some(&json), self.before.as_ref()].into_iter().flatten().any(|value| value.depth() > DEPTH_MOST) {
-                    errors.add("payload.json", format!("must not be nested more than {DEPTH_MOST} levels deep"));
+                    errors.add("payload.json", t!(payloads.too_deep, max = DEPTH_MOST));
                 }
                 Payload::Json { json, before: self.before }
             }
             (None, Some(text)) => {
                 let media_type = self.media_type.unwrap_or_else(|| "text/plain".to_owned());
                 if !is_media_type(&media_type) {
-                    errors.add("payload.mediaType", "must be a media type, such as application/yaml");
+                    errors.add("payload.mediaType", t!(requests.media_type_invalid));
                 }
                 let before = self.before.map(|before| before.read::<Option<String>>()).transpose();
                 let before = before.unwrap_or_else(|_| {
-                    errors.add("payload.before", "must be text, like the payload");
+                    errors.add("payload.before", t!(requests.before_not_text));
                     None
                 });
                 let before = before.flatten();
@@ -136,7 +138,7 @@ impl PayloadBody {
         let (size, size_before) = payload.sizes();
         for (field, size) in [("payload", size), ("payload.before", size_before)] {
             if size > PAYLOAD_MOST {
-                errors.add(field, format!("must be at most {} MiB", PAYLOAD_MOST / 1024 / 1024));
+                errors.add(field, t!(requests.payload_too_large, max = PAYLOAD_MOST / 1024 / 1024));
             }
         }
         errors.or(payload)

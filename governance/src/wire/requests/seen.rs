@@ -232,13 +232,14 @@ fn waiting<'a>(policy: &'a Policy, request: &'a Request, roster: &'a Roster) -> 
 /// approvers, and of approvers of other policies.
 fn uncounted(policy: &Policy, request: &Request, roster: &Roster) -> Vec<UncountedApproval> {
     let why = |bar| match bar {
-        Bar::Inactive => "is deactivated".to_owned(),
-        Bar::Requester => "opened the request".to_owned(),
-        Bar::MayNotReview => "can't review requests".to_owned(),
-        Bar::Delegate => "has to approve in person".to_owned(),
+        Bar::Inactive => t!(requests.bar_deactivated).to_owned(),
+        Bar::Requester => t!(requests.bar_requester).to_owned(),
+        Bar::MayNotReview => t!(requests.bar_cannot_review).to_owned(),
+        Bar::Delegate => t!(requests.bar_in_person).to_owned(),
         Bar::NotNamed => {
-            let approvers = policy.template.approvers_in_words(roster).unwrap_or_else(|| "no one".to_owned());
-            format!("isn't among its approvers: {approvers}")
+            let approvers =
+                policy.template.approvers_in_words(roster).unwrap_or_else(|| t!(requests.no_approvers).to_owned());
+            t!(requests.bar_not_named, approvers)
         }
     };
     let requesters = request.requesters();
@@ -254,8 +255,11 @@ fn uncounted(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Uncount
             Bar::Requester => requesters.contains(by),
             Bar::NotNamed | Bar::MayNotReview | Bar::Delegate => !approval.is_delegated(),
         };
-        let reason =
-            if is_of_by { why(bar) } else { format!("acted for {}, who {}", roster.member_name(of), why(bar)) };
+        let reason = if is_of_by {
+            why(bar)
+        } else {
+            t!(requests.bar_of_delegator, delegator = roster.member_name(of), bar = why(bar))
+        };
         UncountedApproval { by: Ref::new(by.0, roster.member_name(by)), reason }
     };
     request.approvals().filter_map(barred).map(uncounted).collect()
@@ -326,15 +330,15 @@ fn claim_state(request: &Request) -> Option<ClaimState> {
 fn can_approve(request: &Request, facts: &Facts, viewer: Viewer, state: StateName) -> CanApprove {
     let no = |reason: &str| CanApprove { eligible: false, reason: Some(reason.to_owned()), names: Vec::new() };
     if state != StateName::Pending {
-        return no(&format!("This request {} and needs no review.", state.phrase()));
+        return no(&t!(requests.needs_no_review, state = state.phrase()));
     }
     if viewer.token {
-        return no("API tokens can't review requests.");
+        return no(t!(requests.tokens_cannot_review));
     }
     if let Some(review) = request.reviews.iter().find(|review| review.by == viewer.member) {
         return no(match review.verdict {
-            Verdict::Approve => "You already approved this request.",
-            Verdict::Reject => "You already rejected this request.",
+            Verdict::Approve => t!(requests.already_approved),
+            Verdict::Reject => t!(requests.already_rejected),
         });
     }
     let roster = &facts.roster;

@@ -314,7 +314,7 @@ impl ReviewView {
     /// Who decided: "Ana", "Bo for Ana".
     pub fn who(&self) -> String {
         match &self.on_behalf_of {
-            Some(of) => format!("{} for {}", self.by.name, of.name),
+            Some(of) => t!(requests.reviewer_for, delegate = self.by.name, delegator = of.name),
             None => self.by.name.clone(),
         }
     }

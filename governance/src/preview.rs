@@ -148,7 +148,13 @@ impl When {
         let week = Week::of(conditions);
         let local = LocalTime::of(now, zone, clocks);
         let (day, hour) = local.day_and_hour();
-        let applies = if conditions.covers(day, hour) { "Applies" } else { "Doesn't apply" };
+        let applies = conditions.covers(day, hour);
+        let (day, time, offset) = (local.day(), local.clock(), local.utc());
+        let right_now = if applies {
+            t!(policy.applies_now, day, time, offset)
+        } else {
+            t!(policy.does_not_apply_now, day, time, offset)
+        };
         let spans = next_days(conditions, now, DAYS, organization_zone, clocks);
         Self {
             zone,
@@ -156,7 +162,7 @@ impl When {
             lines: week.lines(),
             time_match: conditions.time_match,
             other: Week::of_the_other_match(conditions),
-            now: format!("{applies} now: {} {} ({}).", local.day(), local.clock(), local.utc()),
+            now: right_now,
             spans: spans.iter().map(|span| (span.says(), span.lasts())).collect(),
             changes: clock_changes(zone, now, DAYS, clocks).iter().map(|change| change.says()).collect(),
         }

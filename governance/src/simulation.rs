@@ -139,20 +139,20 @@ impl Simulation {
         match (&self.played.opened, self.played.decision.gate) {
             (Err(_), _) => {
                 let says = self.played.decision.violations.iter().map(|violation| violation.message.as_str());
-                format!("blocked: {}", says.collect::<Vec<_>>().join("; "))
+                t!(simulation.blocked, reasons = says.collect::<Vec<_>>().join("; "))
             }
-            (Ok(_), Gate::Allowed) => "no approval needed: no enforced policy applies".to_owned(),
-            (Ok(_), Gate::Bypassed) => "no approval needed: break-glass skips its policies".to_owned(),
+            (Ok(_), Gate::Allowed) => t!(simulation.no_policy_applies).to_owned(),
+            (Ok(_), Gate::Bypassed) => t!(simulation.break_glass).to_owned(),
             (Ok(request), _) => match &request.state {
                 crate::State::Rejected { by, .. } => {
-                    format!("rejected by {}", facts.roster.member_name(*by))
+                    t!(simulation.rejected, name = facts.roster.member_name(*by))
                 }
                 crate::State::Approved { .. } => {
-                    format!("approved: {} satisfied", satisfied(enforced().count()))
+                    t!(simulation.approved, count = enforced().count())
                 }
                 _ => {
                     let open = enforced().filter(|tried| !tried.satisfied());
-                    format!("approval required by {}", names(open))
+                    t!(simulation.approval_required, policies = names(open))
                 }
             },
         }
@@ -163,13 +163,11 @@ impl Simulation {
 fn names<'a>(tried: impl Iterator<Item = &'a Tried>) -> String {
     let names: Vec<&str> = tried.map(|tried| tried.policy.template.name.as_str()).collect();
     match names.as_slice() {
-        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        [others @ .., last] if !others.is_empty() => {
+            t!(simulation.policies_and_last, policies = others.join(", "), last)
+        }
         names => names.concat(),
     }
-}
-
-fn satisfied(count: usize) -> String {
-    if count == 1 { "its policy is".to_owned() } else { format!("its {count} policies are") }
 }
 
 impl Tried {

@@ -4,6 +4,7 @@ use governance::analysis::{Change, PolicyFinding};
 use governance::policy::words::FieldChange;
 use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Fact, Facts, Notice, Tone};
 
@@ -15,20 +16,20 @@ pub fn Strength(
 ) -> impl IntoView {
     let ComparisonView { change, says, weaker, stronger, fields, findings, .. } = comparison;
     let (tone, title) = match change {
-        Change::Same => (Tone::Neutral, "This version is as strong as the old one"),
-        Change::Weaker => (Tone::Warn, "This version is weaker"),
-        Change::Stronger => (Tone::Info, "This version is stronger"),
-        Change::Both => (Tone::Warn, "This version is weaker for some requests and stronger for others"),
-        Change::Undecided => (Tone::Warn, "Whether this version is weaker is not known"),
+        Change::Same => (Tone::Neutral, t!(policies.comparison_same)),
+        Change::Weaker => (Tone::Warn, t!(policies.comparison_weaker)),
+        Change::Stronger => (Tone::Info, t!(policies.comparison_stronger)),
+        Change::Both => (Tone::Warn, t!(policies.comparison_both)),
+        Change::Undecided => (Tone::Warn, t!(policies.comparison_undecided)),
     };
     let both = change == Change::Both;
     let example = |word: &'static str, says: String| {
         view! { <li>{both.then(|| view! { <strong>{word}": "</strong> })}{says}</li> }
     };
     let examples: Vec<_> = weaker
-        .map(|one| example("Weaker", one.says))
+        .map(|one| example(t!(policies.example_weaker), one.says))
         .into_iter()
-        .chain(stronger.map(|one| example("Stronger", one.says)))
+        .chain(stronger.map(|one| example(t!(policies.example_stronger), one.says)))
         .collect();
     let examples = (!examples.is_empty()).then(|| view! { <ul>{examples}</ul> });
     let strength = (!fields.is_empty()).then(|| {
@@ -65,12 +66,12 @@ pub fn FieldChanges(
     changes: Vec<FieldChange>,
 ) -> impl IntoView {
     if changes.is_empty() {
-        return view! { <p class="text-muted">"No field differs."</p> }.into_any();
+        return view! { <p class="text-muted">{t!(policies.no_field_differs)}</p> }.into_any();
     }
     let facts: Vec<_> = changes
         .into_iter()
         .map(|FieldChange { field, was, is }| {
-            view! { <Fact term=field>{is} <span class="text-muted">{format!(" (was: {was})")}</span></Fact> }
+            view! { <Fact term=field>{is} <span class="text-muted">{t!(policies.field_was, value = was)}</span></Fact> }
         })
         .collect();
     view! { <Facts>{facts}</Facts> }.into_any()

@@ -8,6 +8,7 @@ use leptos::leptos_dom::helpers::debounce;
 use leptos::prelude::*;
 use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::{Element, Event, FormData, HtmlFormElement};
+use words::view;
 
 use super::marks::{Marks, SAMPLE};
 use super::{facts, hydrated};
@@ -86,7 +87,7 @@ pub fn Studio(
     });
     let button = view! {
         <div hidden=move || hydrated().is_some()>
-            <Button form=form size=Size::Small icon=Glyph::Eye attr:formaction={form::action::<PreviewPolicy>()}>"Preview"</Button>
+            <Button form=form size=Size::Small icon=Glyph::Eye attr:formaction={form::action::<PreviewPolicy>()}>{t!(editor.preview)}</Button>
         </div>
     }
     .into_any();

@@ -48,22 +48,22 @@ impl Change {
     /// What it makes of what is in force, in a few words: "Weaker".
     pub const fn strength(self) -> &'static str {
         match self {
-            Self::Same => "As strong as before",
-            Self::Weaker => "Weaker",
-            Self::Stronger => "Stronger",
-            Self::Both => "Weaker for some, stronger for others",
-            Self::Undecided => "Possibly weaker",
+            Self::Same => t!(analysis.same_title),
+            Self::Weaker => t!(analysis.weaker_title),
+            Self::Stronger => t!(analysis.stronger_title),
+            Self::Both => t!(analysis.both_title),
+            Self::Undecided => t!(analysis.undecided_title),
         }
     }
 
     /// What it means, as a sentence.
     pub const fn says(self) -> &'static str {
         match self {
-            Self::Same => "Allows the same requests, with the same approvals.",
-            Self::Weaker => "Allows requests that the old version would block.",
-            Self::Stronger => "Blocks requests that the old version would allow.",
-            Self::Both => "Allows some requests that the old version would block, and blocks others.",
-            Self::Undecided => "With so many people and teams, Countersign can't tell whether it allows more.",
+            Self::Same => t!(analysis.same_text),
+            Self::Weaker => t!(analysis.weaker_text),
+            Self::Stronger => t!(analysis.stronger_text),
+            Self::Both => t!(analysis.both_text),
+            Self::Undecided => t!(analysis.undecided_text),
         }
     }
 }
@@ -234,11 +234,16 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
     let quorum = &strict.template.quorum;
     if let Some(cell) = space.first_outside(&strict.coverage, &lenient.coverage) {
         if !quorum.asks_for_nothing() {
-            return gap(cell, Case::default(), "doesn't apply", format!("needs {}", quorum.sentence(roster)));
+            return gap(
+                cell,
+                Case::default(),
+                t!(analysis.does_not_apply),
+                t!(analysis.needs, approvals = quorum.sentence(roster)),
+            );
         }
         if strict.template.conditions.require_reason {
             let case = Case { without_reason: true, ..Case::default() };
-            return gap(cell, case, "doesn't apply", "blocks it".to_owned());
+            return gap(cell, case, t!(analysis.does_not_apply), t!(analysis.blocks).to_owned());
         }
     }
     let both = lenient.coverage.and(&strict.coverage);
@@ -250,7 +255,7 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
                 let approvals = lenient.side.fewest_of(approvals, roster, looks);
                 let missing = strict.side.missing(&approvals, requester, roster);
                 let case = Case { approvals, requester, ..Case::default() };
-                return gap(cell, case, "allows it", format!("still needs {missing}"));
+                return gap(cell, case, t!(analysis.allows), t!(analysis.still_needs, approvals = missing));
             }
             Implied::Undecided => undecided = true,
             Implied::Always => {}
@@ -265,23 +270,23 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
     match &lenient.side.easiest {
         Some(approvals) if reason(strict) && !reason(lenient) => {
             let case = Case { approvals: approvals.clone(), without_reason: true, ..Case::default() };
-            gap(cell, case, "allows it", "blocks it".to_owned())
+            gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
         Some(approvals) if stops_unconfirmed && !lenient.template.require_step_up => {
             let case = Case { approvals: approvals.clone(), unconfirmed: true, ..Case::default() };
-            gap(cell, case, "allows it", "blocks it".to_owned())
+            gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
         Some(approvals) if !UnknownTrigger::covers(unknown_trigger(lenient), unknown_trigger(strict)) => {
             let job = match unknown_trigger(strict) {
-                Some(UnknownTrigger::BlockUnproved) => "A job without an ID token",
-                _ => "A job that no known member started",
+                Some(UnknownTrigger::BlockUnproved) => t!(analysis.job_without_token),
+                _ => t!(analysis.job_of_unknown_starter),
             };
             let case = Case { approvals: approvals.clone(), job: Some(job), ..Case::default() };
-            gap(cell, case, "allows it", "blocks it".to_owned())
+            gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
         Some(approvals) if delegates(lenient) && !delegates(strict) && !quorum.asks_for_nothing() => {
             let case = Case { approvals: approvals.clone(), by_delegates: true, ..Case::default() };
-            gap(cell, case, "allows it", format!("still needs {}", quorum.sentence(roster)))
+            gap(cell, case, t!(analysis.allows), t!(analysis.still_needs, approvals = quorum.sentence(roster)))
         }
         _ if undecided => Found::Undecided,
         _ => Found::None,

@@ -68,19 +68,25 @@ impl<'a> Teller<'a> {
         let who = match (case.job, requester) {
             (Some(job), _) => job,
             (None, Some(id)) => roster.member_name(id),
-            (None, None) => "A new member",
+            (None, None) => t!(analysis.new_member),
         };
         let target_name = self.directory.name(&cell.target);
-        let when = self
-            .zone
-            .map(|zone| cell.at.with_timezone(&zone).format(" on %A at %H:%M").to_string() + &format!(" ({zone})"));
+        let when = self.zone.map(|zone| {
+            let local = cell.at.with_timezone(&zone);
+            t!(analysis.when, day = local.format("%A"), time = local.format("%H:%M"), zone)
+        });
         let approvals = self.approvals(&case);
-        let says = format!(
-            "{who} requests {} on {target_name}{}{}{}{approvals}: the old version {old}, the new one {new}.",
-            self.directory.actions().name(cell.action),
-            self.labels(&cell.target),
-            when.unwrap_or_default(),
-            if case.without_reason { " without a reason" } else { "" },
+        let says = t!(
+            analysis.example,
+            requester = who,
+            action = self.directory.actions().name(cell.action),
+            target = target_name,
+            labels = self.labels(&cell.target),
+            when = when.unwrap_or_default(),
+            reason = if case.without_reason { t!(analysis.without_reason) } else { "" },
+            approvals,
+            old,
+            new
         );
         let Cell { at, target, action } = cell;
         Example { action, target, target_name, at, requester, approvals: case.approvals, says }
@@ -91,7 +97,8 @@ impl<'a> Teller<'a> {
         let keys = self.conditions.into_iter().flat_map(|conditions| conditions.labels.iter()).map(|(key, _)| key);
         let keys: BTreeSet<&str> = keys.collect();
         let here = self.directory.labels_at(target);
-        let label = |key: &str| here.value(key).map_or_else(|| format!("no {key}"), |value| format!("{key}: {value}"));
+        let label =
+            |key: &str| here.value(key).map_or_else(|| t!(analysis.no_label, key), |value| format!("{key}: {value}"));
         let labels = keys.into_iter().map(label).collect::<Vec<_>>().join(", ");
         if labels.is_empty() { labels } else { format!(" ({labels})") }
     }
@@ -100,18 +107,18 @@ impl<'a> Teller<'a> {
         let names: Vec<&str> = case.approvals.iter().map(|id| self.facts.roster.member_name(*id)).collect();
         let approve = match names.as_slice() {
             [] => return String::new(),
-            [one] => format!("{one} approves"),
-            [first, second] => format!("{first} and {second} approve"),
-            [first, second, third] => format!("{first}, {second} and {third} approve"),
-            [first, second, rest @ ..] => format!("{first}, {second} and {} others approve", rest.len()),
+            [one] => t!(analysis.one_approves, name = one),
+            [first, second] => t!(analysis.two_approve, first, second),
+            [first, second, third] => t!(analysis.three_approve, first, second, third),
+            [first, second, rest @ ..] => t!(analysis.many_approve, first, second, count = rest.len()),
         };
         let how = match names.len() {
-            _ if case.unconfirmed => " without a passkey or a code",
+            _ if case.unconfirmed => t!(analysis.unconfirmed),
             _ if !case.by_delegates => "",
-            1 => " through a delegate",
-            _ => " through delegates",
+            1 => t!(analysis.through_delegate),
+            _ => t!(analysis.through_delegates),
         };
-        format!(", and {approve}{how}")
+        t!(analysis.approvals, people_approve = approve, how)
     }
 }
 

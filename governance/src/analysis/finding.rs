@@ -29,13 +29,13 @@ impl PolicyFlaw {
     /// A few words for it, as the beginning of a line.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::ProtectsNothing => "Protects nothing",
-            Self::NeverActive => "Never active",
-            Self::UnknownEnvironment => "Unknown environment",
-            Self::UnknownLabel => "Unknown label",
-            Self::Unbound => "Not in use",
-            Self::Twin => "Same as another policy",
-            Self::Shadowed => "Shadowed by a stricter policy",
+            Self::ProtectsNothing => t!(analysis.protects_nothing_title),
+            Self::NeverActive => t!(analysis.never_active_title),
+            Self::UnknownEnvironment => t!(analysis.unknown_environment_title),
+            Self::UnknownLabel => t!(analysis.unknown_label_title),
+            Self::Unbound => t!(analysis.unbound_title),
+            Self::Twin => t!(analysis.twin_title),
+            Self::Shadowed => t!(analysis.shadowed_title),
         }
     }
 }

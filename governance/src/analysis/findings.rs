@@ -93,13 +93,8 @@ impl<'a> Looked<'a> {
 fn protects_nothing(policy: &Policy, imaginary: &Directory) -> Option<PolicyFinding> {
     let template = &policy.template;
     (!protects_something(template, imaginary)).then(|| {
-        let says = format!("None of its actions can be requested at its scope, {}.", template.scope);
-        PolicyFinding::new(
-            PolicyFlaw::ProtectsNothing,
-            policy,
-            says,
-            "Choose another scope or other actions.".to_owned(),
-        )
+        let says = t!(analysis.protects_nothing, scope = template.scope);
+        PolicyFinding::new(PolicyFlaw::ProtectsNothing, policy, says, t!(analysis.protects_nothing_advice).to_owned())
     })
 }
 
@@ -129,20 +124,17 @@ fn never_active(one: &Looked, space: &Space, facts: &Facts, imaginary: &Director
     if named.len() > 3 {
         let more = named.len() - 2;
         named.truncate(2);
-        named.push(format!("{more} more"));
+        named.push(t!(analysis.more_places, count = more));
     }
     let places = named.join(", ");
     let anywhere = Template { conditions: Conditions::default(), ..template.clone() };
     let (says, advice) = if space.first(&space.coverage(&anywhere, &one.places)).is_some() {
         (
-            format!("No request at {places} is for {}, so it never applies there.", required(&template.conditions)),
-            "Bind it where there is one, or change its conditions.",
+            t!(analysis.no_matching_target, places, target = required(&template.conditions)),
+            t!(analysis.no_matching_target_advice),
         )
     } else {
-        (
-            format!("None of its actions can be requested at {places}, so it never applies there."),
-            "Bind it where they can be requested, or choose other actions.",
-        )
+        (t!(analysis.no_matching_action, places), t!(analysis.no_matching_action_advice))
     };
     Some(PolicyFinding::new(PolicyFlaw::NeverActive, one.policy, says, advice.to_owned()))
 }
@@ -152,9 +144,9 @@ fn required(conditions: &Conditions) -> String {
     let names = conditions.environments.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
     let labels = conditions.labels.texts().join(", ");
     match (names.is_empty(), labels.is_empty()) {
-        (false, true) => format!("an environment named {names}"),
-        (true, _) => format!("an environment or a cluster labelled {labels}"),
-        (false, false) => format!("an environment named {names} and labelled {labels}"),
+        (false, true) => t!(analysis.target_named, names),
+        (true, _) => t!(analysis.target_labelled, labels),
+        (false, false) => t!(analysis.target_named_and_labelled, names, labels),
     }
 }
 
@@ -174,16 +166,12 @@ fn unknown_labels(policy: &Policy, known: &BTreeMap<(String, String), String>) -
             return None;
         }
         let meant = written.iter().find_map(|text| nearest(text, known.values().map(String::as_str)));
-        let meant = meant.map(|meant| format!("Did you mean {meant}?"));
+        let meant = meant.map(|meant| t!(analysis.did_you_mean, name = meant));
         Some(PolicyFinding::new(
             PolicyFlaw::UnknownLabel,
             policy,
-            format!(
-                "No environment and no cluster has the label {}, so the policy applies to nothing yet.",
-                written.join(" or ")
-            ),
-            meant
-                .unwrap_or_else(|| "Add the label where the policy should apply, or change its conditions.".to_owned()),
+            t!(analysis.unknown_label, labels = written.join(t!(analysis.unknown_label_or))),
+            meant.unwrap_or_else(|| t!(analysis.unknown_label_advice).to_owned()),
         ))
     };
     policy.template.conditions.labels.iter().filter_map(finding).collect()
@@ -205,12 +193,12 @@ fn unknown_environments(policy: &Policy, known: &BTreeMap<String, &str>, directo
         let is_named = |found: &&Environment| directory.is_named(Place::Environment(found.id), name);
         let aliased = directory.environments().find(is_named).map(|found| found.name.as_str());
         let meant = aliased.or_else(|| nearest(name, known.values().copied()));
-        let meant = meant.map(|meant| format!("Did you mean {meant}?"));
+        let meant = meant.map(|meant| t!(analysis.did_you_mean, name = meant));
         PolicyFinding::new(
             PolicyFlaw::UnknownEnvironment,
             policy,
-            format!("No environment is named {name}, and no cluster counts as one, so this condition never applies."),
-            meant.unwrap_or_else(|| "Correct the name, or remove it from the conditions.".to_owned()),
+            t!(analysis.unknown_environment, name),
+            meant.unwrap_or_else(|| t!(analysis.unknown_environment_advice).to_owned()),
         )
     };
     names.filter(|name| !ahead(name)).map(finding).collect()
@@ -221,8 +209,8 @@ fn unbound(one: &Looked) -> Option<PolicyFinding> {
         PolicyFinding::new(
             PolicyFlaw::Unbound,
             one.policy,
-            "This policy isn't bound to anything.".to_owned(),
-            "Choose where it applies, or archive it.".to_owned(),
+            t!(analysis.unbound).to_owned(),
+            t!(analysis.unbound_advice).to_owned(),
         )
     })
 }
@@ -235,8 +223,8 @@ fn superfluous(index: usize, all: &[Looked], space: &Space, facts: &Facts, looks
         let finding = PolicyFinding::new(
             PolicyFlaw::Twin,
             one.policy,
-            format!("This policy duplicates {}.", twin.name()),
-            format!("Use {} instead, and archive this one.", twin.name()),
+            t!(analysis.twin, policy = twin.name()),
+            t!(analysis.twin_advice, policy = twin.name()),
         );
         return Some(finding.with(twin.policy));
     }
@@ -251,8 +239,8 @@ fn superfluous(index: usize, all: &[Looked], space: &Space, facts: &Facts, looks
     let finding = PolicyFinding::new(
         PolicyFlaw::Shadowed,
         one.policy,
-        format!("{} applies everywhere this one does, and requires at least as much.", shadow.name()),
-        format!("Archive it, or require something that {} doesn't.", shadow.name()),
+        t!(analysis.shadowed, policy = shadow.name()),
+        t!(analysis.shadowed_advice, policy = shadow.name()),
     );
     Some(finding.with(shadow.policy))
 }

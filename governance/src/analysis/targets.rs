@@ -63,11 +63,14 @@ pub(super) fn extended(directory: &Directory, one: &Conditions, other: &Conditio
     let (project, host) = (ProjectId(id(0)), ClusterId(id(0)));
     let cluster = |number: usize, name: Option<&String>| Cluster {
         id: ClusterId(id(number)),
-        slug: name.map_or_else(|| "any cluster".to_owned(), |name| format!("any {name} cluster")),
+        slug: name.map_or_else(
+            || t!(analysis.any_cluster).to_owned(),
+            |name| t!(analysis.any_named_cluster, environment = name),
+        ),
         name: String::new(),
         environment: name.cloned(),
     };
-    let any = Project { id: project, slug: "any project".to_owned(), name: String::new() };
+    let any = Project { id: project, slug: t!(analysis.any_project).to_owned(), name: String::new() };
     let mut extended = directory.clone().with_project(any).with_cluster(cluster(0, None));
 
     let names = Mentioned::by([one, other]).names;
@@ -77,7 +80,7 @@ pub(super) fn extended(directory: &Directory, one: &Conditions, other: &Conditio
         let environment = Environment {
             id: EnvironmentId(id(number)),
             project,
-            name: name.unwrap_or_else(|| "any environment".to_owned()),
+            name: name.unwrap_or_else(|| t!(analysis.any_environment).to_owned()),
             cluster: Some(host),
             freeze: None,
         };

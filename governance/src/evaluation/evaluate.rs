@@ -5,7 +5,7 @@ use super::{Finding, Rule};
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::people::{Member, Requesters, Roster};
 use crate::policy::approvals::NeededApprovals;
-use crate::policy::quorum::{a, count_of};
+use crate::policy::quorum::a;
 use crate::policy::{Approval, Policy};
 
 /// A part of its quorum that a policy still needs.
@@ -27,12 +27,12 @@ impl Missing {
     /// By itself, in a few words: "2 approvals", "1 approval from SRE". [`PolicyVerdict::needs`] says all parts together.
     pub fn says(&self, roster: &Roster) -> String {
         match *self {
-            Self::Approvals(count) => count_of(count, "approval"),
-            Self::DistinctTeams(count, 0) => format!("approvals from {}", count_of(count, "different team")),
-            Self::DistinctTeams(count, _) => format!("approvals from {}", count_of(count, "more team")),
-            Self::User(id) => format!("1 approval from {}", roster.member_name(id)),
-            Self::Team(id) => format!("1 approval from {}", roster.team_name(id)),
-            Self::Role(id) => format!("1 approval from {}", a(roster.role_name(id))),
+            Self::Approvals(count) => t!(policy.approvals, count),
+            Self::DistinctTeams(count, 0) => t!(evaluation.from_teams, count),
+            Self::DistinctTeams(count, _) => t!(evaluation.from_more_teams, count),
+            Self::User(id) => t!(evaluation.one_approval_from, approver = roster.member_name(id)),
+            Self::Team(id) => t!(evaluation.one_approval_from, approver = roster.team_name(id)),
+            Self::Role(id) => t!(evaluation.one_approval_from, approver = a(roster.role_name(id))),
         }
     }
 }
@@ -94,13 +94,21 @@ pub fn evaluate(
     let mut tally = Tally { roster, given: &given, missing: Vec::new(), findings: Vec::new() };
 
     let (have, need) = (counted.len(), quorum.min_approvals as usize);
-    let says = have_of(have, need, "approval");
+    let says = if have > need {
+        t!(evaluation.approvals_beyond, count = have, needed = need)
+    } else {
+        t!(evaluation.approvals_progress, given = have, count = need)
+    };
     tally.ask(Rule::MinApprovals, says, (have < need).then(|| Missing::Approvals(need - have)));
 
     if quorum.min_distinct_teams > 0 {
         let (have, need) =
             (distinct_teams(counted.iter().map(|member| &member.teams)), quorum.min_distinct_teams as usize);
-        let says = format!("approvals from {}", have_of(have, need, "different team"));
+        let says = if have > need {
+            t!(evaluation.teams_beyond, count = have, needed = need)
+        } else {
+            t!(evaluation.teams_progress, given = have, count = need)
+        };
         let missing = (have < need).then(|| Missing::DistinctTeams(need - have, have));
         tally.ask(Rule::MinDistinctTeams, says, missing);
     }
@@ -123,22 +131,14 @@ pub fn evaluate(
     let Tally { missing, findings, .. } = tally;
     let satisfied = missing.is_empty();
     let name = &policy.template.name;
-    let says = if satisfied { format!("{name} is satisfied") } else { format!("{name} isn't satisfied yet") };
+    let says =
+        if satisfied { t!(evaluation.satisfied, policy = name) } else { t!(evaluation.not_satisfied, policy = name) };
     PolicyVerdict {
         policy: policy.id,
         satisfied,
         counted: counted.iter().map(|member| member.id).collect(),
         missing,
         finding: Finding::new(Rule::Quorum, satisfied, says).because(findings),
-    }
-}
-
-/// "1 of 2 approvals"; where there are more than it takes, "3 approvals, 2 needed".
-fn have_of(have: usize, need: usize, what: &str) -> String {
-    if have > need {
-        format!("{}, {need} needed", count_of(have, what))
-    } else {
-        format!("{have} of {}", count_of(need, what))
     }
 }
 
@@ -153,7 +153,7 @@ struct Tally<'a> {
 impl Tally<'_> {
     fn ask(&mut self, rule: Rule, says: String, missing: Option<Missing>) {
         let says = match missing {
-            Some(missing) => format!("{says}: needs {}", missing.says(self.roster)),
+            Some(missing) => t!(evaluation.requirement_needs, progress = says, missing = missing.says(self.roster)),
             None => says,
         };
         self.findings.push(Finding::new(rule, missing.is_none(), says));
@@ -163,8 +163,8 @@ impl Tally<'_> {
     fn ask_one(&mut self, rule: Rule, whose: &str, by: Option<&Member>, missing: Missing) {
         let given = by.and_then(|member| self.given.iter().find(|approval| approval.of == member.id));
         let says = match given {
-            Some(approval) => format!("1 of 1 approval from {whose}: {}", approval.in_words(self.roster)),
-            None => format!("0 of 1 approval from {whose}"),
+            Some(approval) => t!(evaluation.required_given, approver = whose, name = approval.in_words(self.roster)),
+            None => t!(evaluation.required_missing, approver = whose),
         };
         self.findings.push(Finding::new(rule, by.is_some(), says));
         self.missing.extend(by.is_none().then_some(missing));

@@ -89,12 +89,12 @@ pub(crate) fn in_vain(requesters: &[(MemberId, Vec<String>)], roster: &Roster) -
         names.sort_by_key(|name| lower(name));
         let who = match names.as_slice() {
             [one] => (*one).to_owned(),
-            [one, two] => format!("{one} or {two}"),
-            [one, two, three] => format!("{one}, {two} or {three}"),
-            [one, two, rest @ ..] => format!("{one}, {two} or {} others", rest.len()),
-            [] => "anyone".to_owned(),
+            [one, two] => t!(evaluation.one_or_other, first = one, second = two),
+            [one, two, three] => t!(evaluation.three_requesters, first = one, second = two, third = three),
+            [one, two, rest @ ..] => t!(evaluation.many_requesters, first = one, second = two, count = rest.len()),
+            [] => t!(evaluation.any_requester).to_owned(),
         };
-        format!("Requests from {who} can't be approved: {}", reasons.join("; "))
+        t!(evaluation.requests_infeasible, requesters = who, reasons = reasons.join("; "))
     };
     by_reasons.into_iter().map(sentence).collect()
 }

@@ -37,11 +37,13 @@ impl Finish {
     pub fn says(&self) -> String {
         let mut says: Vec<&str> = self.slots.iter().map(|slot| slot.says.as_str()).collect();
         let Some(last) = says.pop() else { return String::new() };
-        let listing = |part: &str| [" and ", " or ", ","].iter().any(|joint| part.contains(joint));
+        let listing = |part: &str| {
+            [t!(evaluation.spaced_and), t!(evaluation.spaced_or), ","].iter().any(|joint| part.contains(joint))
+        };
         match says.as_slice() {
             [] => last.to_owned(),
-            [first] if !listing(first) && !listing(last) => format!("{first} and {last}"),
-            _ => format!("{}, and {last}", says.join(", ")),
+            [first] if !listing(first) && !listing(last) => t!(evaluation.two_parts, first, last),
+            _ => t!(evaluation.many_parts, parts = says.join(", "), last),
         }
     }
 }
@@ -173,19 +175,24 @@ impl Places<'_> {
         let name = |id: &MemberId| self.roster.member_name(*id);
         let says = match (from.as_slice(), whole) {
             ([one], _) => name(one).to_owned(),
-            ([one, two], _) if count == 1 => format!("{} or {}", name(one), name(two)),
-            ([one, two, three], _) if count == 1 => format!("one of {}, {} or {}", name(one), name(two), name(three)),
-            (_, Some(Kind::Team(team))) => format!("one of {}", self.roster.team_name(team)),
-            (_, Some(Kind::Role(role))) => format!("one {}", self.roster.role_name(role)),
+            ([one, two], _) if count == 1 => t!(evaluation.one_or_other, first = name(one), second = name(two)),
+            ([one, two, three], _) if count == 1 => {
+                t!(evaluation.one_of_three, first = name(one), second = name(two), third = name(three))
+            }
+            (_, Some(Kind::Team(team))) => t!(evaluation.one_of_team, team = self.roster.team_name(team)),
+            (_, Some(Kind::Role(role))) => t!(evaluation.one_with_role, role = self.roster.role_name(role)),
             (all, _) => {
-                let any = if count == 1 { "any of".to_owned() } else { format!("any {count} of") };
-                let different = if different_teams { ", from different teams" } else { "" };
+                let different = if different_teams { t!(evaluation.from_different_teams) } else { "" };
                 let names = match all {
-                    [one, two, three] => format!("{}, {} and {}", name(one), name(two), name(three)),
-                    [one, two, rest @ ..] => format!("{}, {} and {} others", name(one), name(two), rest.len()),
-                    few => few.iter().map(name).collect::<Vec<_>>().join(" and "),
+                    [one, two, three] => {
+                        t!(evaluation.three_names, first = name(one), second = name(two), third = name(three))
+                    }
+                    [one, two, rest @ ..] => {
+                        t!(evaluation.many_names, first = name(one), second = name(two), count = rest.len())
+                    }
+                    few => few.iter().map(name).collect::<Vec<_>>().join(t!(evaluation.spaced_and)),
                 };
-                format!("{any} {names}{different}")
+                t!(evaluation.any_of, count, names, teams = different)
             }
         };
         Slot { count, from, different_teams, says }

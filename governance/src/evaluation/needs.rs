@@ -27,9 +27,10 @@ impl Need {
     pub fn in_words(all: &[Self]) -> Vec<String> {
         match all {
             [same] => vec![same.missing.clone()],
-            all => {
-                all.iter().map(|Self { missing, policies }| format!("{missing} ({})", policies.join(" and "))).collect()
-            }
+            all => all
+                .iter()
+                .map(|Self { missing, policies }| format!("{missing} ({})", policies.join(t!(evaluation.spaced_and))))
+                .collect(),
         }
     }
 }

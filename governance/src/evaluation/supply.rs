@@ -6,7 +6,6 @@ use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::people::{Member, Requesters, Roster};
 use crate::policy::Policy;
 use crate::policy::approvers::eligible;
-use crate::policy::quorum::count_of;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -134,26 +133,26 @@ impl<'a> Supply<'a> {
         let roster = self.roster;
         match missing {
             Missing::Approvals(count) => match self.count(out) {
-                0 => format!("needs {}, but no one can approve", count_of(count, "approver")),
-                only => format!("needs {}, but only {only} can approve", count_of(count + only, "approver")),
+                0 => t!(evaluation.no_approvers, count),
+                only => t!(evaluation.few_approvers, count = count + only, available = only),
             },
             Missing::DistinctTeams(count, have) => {
                 let teams = self.in_teams.keys().filter(|team| self.in_team(**team, out) > 0).count();
                 let why = match (teams, have) {
-                    (0, _) => "none has approvers".to_owned(),
-                    (1, 1) => "only 1 has approvers".to_owned(),
-                    (teams, have) if teams == have => format!("only {have} have approvers"),
+                    (0, _) => t!(evaluation.no_team_has_approvers).to_owned(),
+                    (1, 1) => t!(evaluation.one_team_has_approvers).to_owned(),
+                    (teams, have) if teams == have => t!(evaluation.few_teams_have_approvers, count = have),
                     // There are enough teams, but each member stands for one of theirs.
-                    (_, have) => format!("the approvers count for only {have}"),
+                    (_, have) => t!(evaluation.approvers_share_teams, count = have),
                 };
-                format!("needs approvers from {}, but {why}", count_of(count + have, "team"))
+                t!(evaluation.few_teams, count = count + have, why)
             }
             Missing::User(id) if is_among(id, out) => {
-                format!("needs an approval from {}, who is the requester", roster.member_name(id))
+                t!(evaluation.needs_requester, name = roster.member_name(id))
             }
-            Missing::User(id) => format!("needs an approval from {}, who is deactivated", roster.member_name(id)),
-            Missing::Team(id) => format!("needs 1 more member of {}", roster.team_name(id)),
-            Missing::Role(id) => format!("needs 1 more person with the role {}", roster.role_name(id)),
+            Missing::User(id) => t!(evaluation.needs_deactivated, name = roster.member_name(id)),
+            Missing::Team(id) => t!(evaluation.needs_team_member, team = roster.team_name(id)),
+            Missing::Role(id) => t!(evaluation.needs_role_holder, role = roster.role_name(id)),
         }
     }
 }

@@ -72,7 +72,7 @@ impl Approval {
     pub fn in_words(self, roster: &Roster) -> String {
         let by = roster.member_name(self.by);
         match self.on_behalf_of() {
-            Some(of) => format!("{by} for {}", roster.member_name(of)),
+            Some(of) => t!(policy.approval_for, delegate = by, approver = roster.member_name(of)),
             None => by.to_owned(),
         }
     }

@@ -1,7 +1,5 @@
 //! How many approvals are needed, and from whom, in words that count no one twice.
 
-use super::quorum::count_of;
-
 /// Approvals that are needed. One approval can count for several parts of this (docs/rules.md, section 5).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NeededApprovals {
@@ -31,17 +29,16 @@ impl NeededApprovals {
         let teams = if self.teams == 1 && !self.required_teams.is_empty() { 0 } else { self.teams };
         let team = match (teams, self.more_teams) {
             (0, _) => None,
-            (1, false) => Some("a member of any team".to_owned()),
-            (1, true) => Some("another team".to_owned()),
-            (_, false) => Some(format!("{teams} different teams")),
-            (_, true) => Some(format!("{teams} more teams")),
+            (1, false) => Some(t!(policy.member_of_any_team).to_owned()),
+            (1, true) => Some(t!(policy.another_team).to_owned()),
+            (_, false) => Some(t!(policy.different_teams, count = teams)),
+            (_, true) => Some(t!(policy.more_teams, count = teams)),
         };
 
         // Without a number where the names say it: the same person can be in a team and have a role.
         if !required.is_empty() && self.count <= people.max(1) && teams <= 1 {
             required.extend(team);
-            let approval = if required.len() == 1 { "1 approval" } else { "approval" };
-            return Some(format!("{approval} from {}", list(&required, "and")));
+            return Some(t!(policy.approval_from, count = required.len(), approvers = list(&required, t!(policy.and))));
         }
         let total = self.count.max(teams).max(people);
         if total == 0 {
@@ -49,18 +46,27 @@ impl NeededApprovals {
         }
         let all_from_teams = teams == total || (teams > 1 && !self.more_teams);
         let (all_from, some_from) = if all_from_teams { (team, None) } else { (None, team) };
-        let from: Vec<String> =
-            approvers.cloned().into_iter().chain(all_from).map(|who| format!(" from {who}")).collect();
+        let from: Vec<String> = approvers
+            .cloned()
+            .into_iter()
+            .chain(all_from)
+            .map(|who| t!(policy.from_approvers, approvers = who))
+            .collect();
 
         required.retain(|who| Some(who) != approvers);
         let mut named = required.len();
-        let mut some: Vec<String> = required.iter().map(|who| format!("1 from {who}")).collect();
+        let mut some: Vec<String> = required.iter().map(|who| t!(policy.one_from, approver = who)).collect();
         if let Some(team) = some_from {
             named += teams;
-            some.insert(0, format!("{teams} from {team}"));
+            some.insert(0, t!(policy.some_from_teams, count = teams, teams = team));
         }
-        let approvals = if named > total { format!("{total} or more approvals") } else { count_of(total, "approval") };
-        let including = if some.is_empty() { String::new() } else { format!(", including {}", list(&some, "and")) };
+        let approvals = if named > total {
+            t!(policy.approvals_or_more, count = total)
+        } else {
+            t!(policy.approvals, count = total)
+        };
+        let including =
+            if some.is_empty() { String::new() } else { t!(policy.including, approvals = list(&some, t!(policy.and))) };
         Some(format!("{approvals}{}{including}", from.join(",")))
     }
 
@@ -68,10 +74,10 @@ impl NeededApprovals {
     /// many must still approve at the least. [`Self::phrase`] says all of it, policy by policy.
     pub fn in_brief<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String {
         let mut sources: Vec<(&str, usize)> = Vec::new();
-        let (mut teams, mut kind) = (0, "different");
+        let (mut teams, mut more_teams) = (0, false);
         for needed in policies {
             if needed.teams > teams {
-                (teams, kind) = (needed.teams, if needed.more_teams { "other" } else { "different" });
+                (teams, more_teams) = (needed.teams, needed.more_teams);
             }
             for (name, count) in needed.sources() {
                 match sources.iter_mut().find(|(known, _)| *known == name) {
@@ -83,17 +89,18 @@ impl NeededApprovals {
         let total: usize = sources.iter().map(|(_, count)| count).sum();
         let once = sources.iter().all(|(_, count)| *count == 1);
         let names: Vec<String> = sources.iter().map(|(name, _)| (*name).to_owned()).collect();
-        let counted: Vec<String> = sources.iter().map(|(name, count)| format!("{count} from {name}")).collect();
-        let (names, counted) = (list(&names, "and"), list(&counted, "and"));
+        let counted: Vec<String> = sources.iter().map(|(name, count)| t!(policy.count_from, count, name)).collect();
+        let (names, counted) = (list(&names, t!(policy.and)), list(&counted, t!(policy.and)));
         match sources.len() {
-            0 if teams > 1 => format!("{} more from {teams} {kind} teams", people.max(teams)),
-            0 => format!("{people} more"),
+            0 if teams > 1 && more_teams => t!(policy.more_from_other_teams, count = people.max(teams), teams),
+            0 if teams > 1 => t!(policy.more_from_different_teams, count = people.max(teams), teams),
+            0 => t!(policy.more, count = people),
             // One person can be several of them, so that their number would say too much.
             _ if total > people && once => names,
             _ if total > people => counted,
-            1 if total == people => format!("{people} more from {names}"),
-            _ if total == people && once => format!("{people} more: {names}"),
-            _ => format!("{people} more, {counted}"),
+            1 if total == people => t!(policy.more_from, count = people, names),
+            _ if total == people && once => t!(policy.more_one_each, count = people, names),
+            _ => t!(policy.more_counted, count = people, approvals = counted),
         }
     }
 
@@ -110,7 +117,7 @@ impl NeededApprovals {
             }
         }
         if self.teams == 1 && self.required_teams.is_empty() {
-            sources.push((if self.more_teams { "another team" } else { "any team" }, 1));
+            sources.push((if self.more_teams { t!(policy.another_team) } else { t!(policy.any_team) }, 1));
         }
         sources
     }

@@ -51,10 +51,10 @@ impl Ground {
     /// The ground in a few words.
     pub fn says(&self, roster: &Roster) -> String {
         match self {
-            Self::Named => "named by the policy".to_owned(),
-            Self::Team(id) => format!("member of {}", roster.team_name(*id)),
-            Self::Role(id) => format!("has the role {}", roster.role_name(*id)),
-            Self::Open => "can review requests".to_owned(),
+            Self::Named => t!(policy.ground_named).to_owned(),
+            Self::Team(id) => t!(policy.ground_team, team = roster.team_name(*id)),
+            Self::Role(id) => t!(policy.ground_role, role = roster.role_name(*id)),
+            Self::Open => t!(policy.ground_open).to_owned(),
         }
     }
 }
@@ -78,11 +78,11 @@ impl Bar {
     /// The bar as a sentence to the member it stands before.
     pub const fn says(&self) -> &'static str {
         match self {
-            Self::Requester => "You can't approve your own request.",
-            Self::Inactive => "You are not an active member of this organization.",
-            Self::NotNamed => "This policy requires other approvers.",
-            Self::MayNotReview => "You don't have permission to review requests.",
-            Self::Delegate => "This policy doesn't accept delegates.",
+            Self::Requester => t!(policy.own_request),
+            Self::Inactive => t!(policy.inactive),
+            Self::NotNamed => t!(policy.not_named),
+            Self::MayNotReview => t!(policy.cannot_review),
+            Self::Delegate => t!(policy.no_delegates),
         }
     }
 }
@@ -186,8 +186,8 @@ impl Template {
         match names.as_slice() {
             [] => None,
             [one] => Some(one.clone()),
-            [most @ .., last] if names.len() <= NAMED => Some(format!("{} or {last}", most.join(", "))),
-            all => Some(format!("{} or {} others", all[..NAMED - 1].join(", "), all.len() + 1 - NAMED)),
+            [most @ .., last] if names.len() <= NAMED => Some(t!(policy.names_or_last, names = most.join(", "), last)),
+            all => Some(t!(policy.names_or_others, names = all[..NAMED - 1].join(", "), count = all.len() + 1 - NAMED)),
         }
     }
 

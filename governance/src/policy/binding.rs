@@ -79,8 +79,8 @@ impl PolicySet {
     pub fn no_policy(&self, text: &str) -> String {
         let found = self.named(text).into_iter().map(|policy| (policy.template.name.as_str(), policy.id.to_string()));
         match found.collect::<Vec<_>>() {
-            found if found.is_empty() => format!("policy `{text}` not found"),
-            found => names::ambiguous("policies", text, &found),
+            found if found.is_empty() => t!(policy_errors.not_found, name = text),
+            found => names::ambiguous(t!(policy_errors.plural), text, &found),
         }
     }
 

@@ -46,13 +46,13 @@ impl Weekday {
     /// The full name with a capital letter.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::Monday => "Monday",
-            Self::Tuesday => "Tuesday",
-            Self::Wednesday => "Wednesday",
-            Self::Thursday => "Thursday",
-            Self::Friday => "Friday",
-            Self::Saturday => "Saturday",
-            Self::Sunday => "Sunday",
+            Self::Monday => t!(policy.monday),
+            Self::Tuesday => t!(policy.tuesday),
+            Self::Wednesday => t!(policy.wednesday),
+            Self::Thursday => t!(policy.thursday),
+            Self::Friday => t!(policy.friday),
+            Self::Saturday => t!(policy.saturday),
+            Self::Sunday => t!(policy.sunday),
         }
     }
 }
@@ -101,11 +101,11 @@ impl Hours {
     /// Errors name the field at fault, `startHour` or `endHour`, and what is allowed.
     pub fn new(start: i64, end: i64) -> Result<Self, (&'static str, &'static str)> {
         let start = u8::try_from(start).ok().filter(|hour| *hour <= 23);
-        let start = start.ok_or(("startHour", "must be a whole hour from 0 to 23"))?;
+        let start = start.ok_or(("startHour", t!(policy_errors.start_hour_invalid)))?;
         let end = u8::try_from(end).ok().filter(|hour| *hour <= 24);
-        let end = end.ok_or(("endHour", "must be a whole hour from 0 to 24"))?;
+        let end = end.ok_or(("endHour", t!(policy_errors.end_hour_invalid)))?;
         if start == end {
-            return Err(("endHour", "must differ from startHour. For the whole day, use 0 to 24"));
+            return Err(("endHour", t!(policy_errors.hours_equal)));
         }
         Ok(Self { start, end: if end == 0 { 24 } else { end } })
     }
@@ -268,9 +268,9 @@ impl Conditions {
         let names = self.environments.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
         let holds = self.hold_in(environment);
         let says = match environment {
-            None => format!("the target has no environment, and must have one of {names}"),
-            Some(name) if holds => format!("environment {name} is one of {names}"),
-            Some(name) => format!("environment {name} isn't one of {names}"),
+            None => t!(evaluation.environment_missing, names),
+            Some(name) if holds => t!(evaluation.environment_matches, name, names),
+            Some(name) => t!(evaluation.environment_differs, name, names),
         };
         Finding::new(Rule::Environments, holds, says)
     }
@@ -282,13 +282,19 @@ impl Conditions {
 
         let day = |holds: bool| {
             let days = self.weekdays.iter().map(|day| day.title()).collect::<Vec<_>>().join(", ");
-            let is = if holds { "is" } else { "isn't" };
-            Finding::new(Rule::Weekdays, holds, format!("{} {is} one of {days}", today.title()))
+            let day = today.title();
+            let says =
+                if holds { t!(evaluation.day_matches, day, days) } else { t!(evaluation.day_differs, day, days) };
+            Finding::new(Rule::Weekdays, holds, says)
         };
         let inside = |hours: Hours, holds: bool| {
-            let is = if holds { "inside" } else { "outside" };
-            let clock = at.with_timezone(&zone).format("%H:%M");
-            let says = format!("{clock} in {zone} is {is} {:02}:00 to {:02}:00", hours.start, hours.end);
+            let time = at.with_timezone(&zone).format("%H:%M");
+            let range = t!(policy.hour_range, start = hours.start, end = hours.end);
+            let says = if holds {
+                t!(evaluation.hour_matches, time, zone, range)
+            } else {
+                t!(evaluation.hour_differs, time, zone, range)
+            };
             Finding::new(Rule::Hours, holds, says)
         };
         match (self.weekdays.is_empty(), self.hours) {
@@ -297,8 +303,8 @@ impl Conditions {
             (true, Some(hours)) => Some(inside(hours, holds)),
             (false, Some(hours)) => {
                 let says = match self.time_match {
-                    TimeMatch::All => "day and hours must both match",
-                    TimeMatch::Any => "day or hours must match",
+                    TimeMatch::All => t!(evaluation.match_both),
+                    TimeMatch::Any => t!(evaluation.match_either),
                 };
                 let both = [day(self.weekdays.contains(&today)), inside(hours, hours.contains(hour))];
                 Some(Finding::new(Rule::TimeMatch, holds, says).because(both))
@@ -311,24 +317,24 @@ impl Conditions {
         let mut parts = Vec::new();
         if !self.environments.is_empty() {
             let names = self.environments.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
-            parts.push(format!("in {names}"));
+            parts.push(t!(policy.conditions_in, environments = names));
         }
         parts.extend(self.labels.sentence());
         let days = self.weekdays.iter().map(|day| day.title()).collect::<Vec<_>>().join(", ");
-        let hours = self.hours.map(|hours| format!("{:02}:00 to {:02}:00", hours.start, hours.end));
+        let hours = self.hours.map(|hours| t!(policy.hour_range, start = hours.start, end = hours.end));
         let time = match (days.is_empty(), hours) {
             (true, None) => None,
-            (false, None) => Some(format!("on {days}")),
-            (true, Some(hours)) => Some(format!("from {hours}")),
+            (false, None) => Some(t!(policy.conditions_on, days)),
+            (true, Some(hours)) => Some(t!(policy.conditions_from, hours)),
             (false, Some(hours)) => Some(match self.time_match {
-                TimeMatch::All => format!("on {days} from {hours}"),
-                TimeMatch::Any => format!("on {days}, or from {hours}"),
+                TimeMatch::All => t!(policy.conditions_both, days, hours),
+                TimeMatch::Any => t!(policy.conditions_either, days, hours),
             }),
         };
         if let Some(time) = time {
             parts.push(format!("{time} ({})", self.zone(organization_zone)));
         }
-        if parts.is_empty() { "always".to_owned() } else { parts.join(", ") }
+        if parts.is_empty() { t!(policy.always).to_owned() } else { parts.join(", ") }
     }
 }
 

@@ -130,9 +130,9 @@ impl PolicyBody {
         let description = optional_text(&mut errors, "description", &self.description, 2000);
         let scope = lower(self.scope.trim()).parse();
         if self.scope.trim().is_empty() {
-            errors.add("scope", "is required");
+            errors.add("scope", t!(policy_errors.scope_required));
         } else if scope.is_err() {
-            errors.add("scope", "must be one of organization, project, cluster, environment");
+            errors.add("scope", t!(policy_errors.scope_unknown));
         }
         let actions = actions(&mut errors, "actions", &self.actions, known);
         let except_actions = actions_left_out(&mut errors, self, known);
@@ -168,7 +168,7 @@ impl PolicyBody {
             return checked;
         }
         let mut errors = checked.err().unwrap_or_default();
-        errors.add("quorum.minApprovals", "the quorum requires nothing. Require at least 1 approval");
+        errors.add("quorum.minApprovals", t!(policy_errors.quorum_empty));
         Err(errors)
     }
 
@@ -234,22 +234,22 @@ impl QuorumBody {
 impl ConditionsBody {
     fn check(&self, errors: &mut FieldErrors) -> Conditions {
         if self.environments.len() > MOST_ENVIRONMENTS {
-            errors.add("conditions.environments", format!("must be at most {MOST_ENVIRONMENTS} names"));
+            errors.add("conditions.environments", t!(policy_errors.too_many_environments, most = MOST_ENVIRONMENTS));
         }
         let names = &self.environments[..self.environments.len().min(MOST_ENVIRONMENTS)];
         let environments = parse_each(errors, "conditions.environments", names, |text| {
             let text = text.trim();
             if text.is_empty() {
-                Err("must not be empty".to_owned())
+                Err(t!(policy_errors.environment_empty).to_owned())
             } else if text.chars().count() > LONGEST_ENVIRONMENT {
-                Err(format!("must each be at most {LONGEST_ENVIRONMENT} characters"))
+                Err(t!(policy_errors.environment_too_long, longest = LONGEST_ENVIRONMENT))
             } else {
                 Ok(text.to_owned())
             }
         });
         let labels = RequiredLabels::read(errors, "conditions.labels", &self.labels);
         let weekdays = parse_each(errors, "conditions.weekdays", &self.weekdays, |text| {
-            text.parse().map_err(|()| format!("`{text}` isn't a weekday. Use full names or three letters"))
+            text.parse().map_err(|()| t!(policy_errors.weekday_unknown, text))
         });
         let hours = match (self.start_hour, self.end_hour) {
             (None, None) => None,
@@ -257,11 +257,11 @@ impl ConditionsBody {
                 .map_err(|(field, message)| errors.add(format!("conditions.{field}"), message))
                 .ok(),
             (Some(_), None) => {
-                errors.add("conditions.endHour", "is required with startHour");
+                errors.add("conditions.endHour", t!(policy_errors.end_hour_required));
                 None
             }
             (None, Some(_)) => {
-                errors.add("conditions.startHour", "is required with endHour");
+                errors.add("conditions.startHour", t!(policy_errors.start_hour_required));
                 None
             }
         };
@@ -272,7 +272,7 @@ impl ConditionsBody {
             None | Some("" | "all") => TimeMatch::All,
             Some("any") => TimeMatch::Any,
             Some(_) => {
-                errors.add("conditions.timeMatch", "must be all or any");
+                errors.add("conditions.timeMatch", t!(policy_errors.time_match_unknown));
                 TimeMatch::All
             }
         };
@@ -282,7 +282,7 @@ impl ConditionsBody {
             Some("block-unproved") => Some(UnknownTrigger::BlockUnproved),
             Some("allow") => Some(UnknownTrigger::Allow),
             Some(_) => {
-                errors.add("conditions.unknownTrigger", "must be block, block-unproved or allow");
+                errors.add("conditions.unknownTrigger", t!(policy_errors.unknown_trigger_invalid));
                 None
             }
         };
@@ -293,7 +293,7 @@ impl ConditionsBody {
 
 fn count(errors: &mut FieldErrors, field: &str, value: i64) -> u32 {
     if !(0..=MOST).contains(&value) {
-        errors.add(field, format!("must be a whole number from 0 to {MOST}"));
+        errors.add(field, t!(policy_errors.number_out_of_range, most = MOST));
     }
     u32::try_from(value).unwrap_or_default()
 }
@@ -324,9 +324,9 @@ fn actions(errors: &mut FieldErrors, field: &str, texts: &[String], known: &Acti
 fn actions_left_out(errors: &mut FieldErrors, body: &PolicyBody, known: &Actions) -> BTreeSet<Action> {
     let except = actions(errors, "exceptActions", &body.except_actions, known);
     if !except.is_empty() && !body.actions.is_empty() {
-        errors.add("exceptActions", "can't be combined with actions. Remove one of them");
+        errors.add("exceptActions", t!(policy_errors.except_with_actions));
     } else if known.all().all(|definition| except.contains(&definition.action)) {
-        errors.add("exceptActions", "excludes every action. Remove some");
+        errors.add("exceptActions", t!(policy_errors.except_everything));
     }
     except
 }

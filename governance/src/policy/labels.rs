@@ -44,9 +44,9 @@ impl RequiredLabels {
             let required = one_of(key, values);
             let holds = has(labels, key, values);
             let says = match labels.value(key) {
-                Some(value) if holds => format!("has the label {key}: {value}"),
-                Some(value) => format!("needs label {required}; {whose} has {key}: {value}"),
-                None => format!("needs label {required}; {whose} has no label {key}"),
+                Some(value) if holds => t!(evaluation.label_matches, key, value),
+                Some(value) => t!(evaluation.label_differs, required, target = whose, key, value),
+                None => t!(evaluation.label_missing, required, target = whose, key),
             };
             Finding::new(Rule::Labels, holds, says)
         };
@@ -60,21 +60,22 @@ impl RequiredLabels {
 
     /// All of them, to follow what they limit: "where tier is critical and team is payments". `None` where there are none.
     pub fn sentence(&self) -> Option<String> {
-        let each: Vec<String> = self.0.iter().map(|(key, values)| format!("{key} is {}", any_of(values))).collect();
-        (!each.is_empty()).then(|| format!("where {}", each.join(" and ")))
+        let each: Vec<String> =
+            self.0.iter().map(|(key, values)| t!(policy.label_is, key, values = any_of(values))).collect();
+        (!each.is_empty()).then(|| t!(policy.where_labels, labels = each.join(t!(policy.spaced_and))))
     }
 
     /// Reads what somebody wrote, with an error for each label that can't be asked for.
     pub(super) fn read(errors: &mut FieldErrors, field: &str, written: &BTreeMap<String, LabelValues>) -> Self {
         let mut required = Self::default();
         if written.len() > labels::MOST {
-            errors.add(field, format!("must be at most {} labels", labels::MOST));
+            errors.add(field, t!(policy_errors.too_many_labels, most = labels::MOST));
             return required;
         }
         for (text, LabelValues(values)) in written {
             match read_one(text, values) {
                 Ok((key, _)) if required.0.keys().any(|other| names::same(other, &key)) => {
-                    errors.add(field, format!("`{key}` stands twice; write its values as one list"));
+                    errors.add(field, t!(policy_errors.label_twice, key));
                 }
                 Ok((key, values)) => {
                     required.0.insert(key, values);
@@ -99,7 +100,7 @@ fn read_one(key: &str, values: &[String]) -> Result<(String, BTreeSet<String>), 
         labels::value(&key, "")?;
     }
     if values.len() > labels::MOST {
-        return Err(format!("`{key}` must have at most {} values", labels::MOST));
+        return Err(t!(policy_errors.too_many_values, key, most = labels::MOST));
     }
     let values = values.iter().map(|value| labels::value(&key, value)).collect::<Result<_, _>>()?;
     Ok((key, values))
@@ -119,7 +120,7 @@ fn one_of(key: &str, values: &BTreeSet<String>) -> String {
 }
 
 fn any_of(values: &BTreeSet<String>) -> String {
-    values.iter().map(String::as_str).collect::<Vec<_>>().join(" or ")
+    values.iter().map(String::as_str).collect::<Vec<_>>().join(t!(policy.spaced_or))
 }
 
 /// The values that a label can have, as people write them: one text, or a list.
@@ -152,7 +153,7 @@ impl<'de> Visitor<'de> for ValuesVisitor {
     type Value = LabelValues;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a text or a list of texts")
+        f.write_str(t!(policy_errors.label_values))
     }
 
     fn visit_newtype_struct<D: Deserializer<'de>>(self, deserializer: D) -> Result<LabelValues, D::Error> {

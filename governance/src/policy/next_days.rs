@@ -12,7 +12,20 @@ use chrono::{Datelike, Days, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
 
 /// By hand, because chrono's formats would make the browser's wasm larger.
-const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+const MONTHS: [&str; 12] = [
+    t!(policy.january),
+    t!(policy.february),
+    t!(policy.march),
+    t!(policy.april),
+    t!(policy.may),
+    t!(policy.june),
+    t!(policy.july),
+    t!(policy.august),
+    t!(policy.september),
+    t!(policy.october),
+    t!(policy.november),
+    t!(policy.december),
+];
 
 /// An instant with its local time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -176,23 +189,23 @@ impl Span {
         let (last_day, end) = self.to.ends();
         let day = if last_day == self.from.day() { String::new() } else { format!("{last_day} ") };
         let from = if self.began_before {
-            format!("Now{}", with(self.from))
+            t!(policy.span_now, offset = with(self.from))
         } else {
             format!("{} {}{}", self.from.day(), self.from.clock(), with(self.from))
         };
         // "Now" names no day, so the end does.
         let day = if self.began_before && day.is_empty() { format!("{last_day} ") } else { day };
-        let on = if self.goes_on { " and beyond" } else { "" };
-        format!("{from} to {day}{end}{}{on}", with(self.to))
+        let on = if self.goes_on { t!(policy.span_beyond) } else { "" };
+        t!(policy.span, from, day, end, offset = with(self.to), beyond = on)
     }
 
     /// How long it lasts: "9 h", "1 h 30 min".
     pub fn lasts(&self) -> String {
         let minutes = (self.to.at - self.from.at).num_minutes();
         match (minutes / 60, minutes % 60) {
-            (0, minutes) => format!("{minutes} min"),
-            (hours, 0) => format!("{hours} h"),
-            (hours, minutes) => format!("{hours} h {minutes} min"),
+            (0, minutes) => t!(policy.span_minutes, minutes),
+            (hours, 0) => t!(policy.span_hours, hours),
+            (hours, minutes) => t!(policy.span_hours_minutes, hours, minutes),
         }
     }
 }
@@ -202,8 +215,12 @@ impl ClockChange {
     pub fn says(&self) -> String {
         let (before, after) =
             (LocalTime { at: self.at, offset: self.before }, LocalTime { at: self.at, offset: self.after });
-        let way = if self.before < self.after { "forward" } else { "back" };
         let (from, to) = (offset_in_words(self.before), offset_in_words(self.after));
-        format!("On {} at {} clocks go {way} to {} ({from} to {to}).", before.day(), before.clock(), after.clock())
+        let (day, time, new_time) = (before.day(), before.clock(), after.clock());
+        if self.before < self.after {
+            t!(policy.clocks_go_forward, day, time, new_time, from, to)
+        } else {
+            t!(policy.clocks_go_back, day, time, new_time, from, to)
+        }
     }
 }

@@ -20,10 +20,10 @@ pub fn presets() -> Vec<Preset> {
     vec![
         Preset {
             key: "production-deploy-gate",
-            when: "Applies to every deployment regardless of timing or context.",
+            when: t!(examples.production_deploy_when),
             body: PolicyBody {
-                name: "Production Deploy Gate".into(),
-                description: "Every change to production is approved by two people, one of them from SRE.".into(),
+                name: t!(examples.production_deploy_name).into(),
+                description: t!(examples.production_deploy_description).into(),
                 scope: "environment".into(),
                 actions: Vec::new(),
                 except_actions: ways_out(),
@@ -38,10 +38,10 @@ pub fn presets() -> Vec<Preset> {
         },
         Preset {
             key: "off-hours-change-gate",
-            when: "Additional approval required for changes made outside business hours.",
+            when: t!(examples.off_hours_when),
             body: PolicyBody {
-                name: "Off-Hours Change Gate".into(),
-                description: "Changes in the evening, at night and on weekends need a reason and one approval.".into(),
+                name: t!(examples.off_hours_name).into(),
+                description: t!(examples.off_hours_description).into(),
                 scope: "organization".into(),
                 actions: Vec::new(),
                 except_actions: ways_out(),
@@ -64,10 +64,10 @@ pub fn presets() -> Vec<Preset> {
         },
         Preset {
             key: "production-release-approval",
-            when: "Applies only to production deployments, not to staging or development.",
+            when: t!(examples.production_release_when),
             body: PolicyBody {
-                name: "Production Release Approval".into(),
-                description: "Production releases need two approvals, one of them from security.".into(),
+                name: t!(examples.production_release_name).into(),
+                description: t!(examples.production_release_description).into(),
                 scope: "project".into(),
                 actions: Vec::new(),
                 except_actions: ways_out(),
@@ -86,10 +86,10 @@ pub fn presets() -> Vec<Preset> {
         },
         Preset {
             key: "cluster-operations",
-            when: "For clusters that several teams share. Two teams check each operation.",
+            when: t!(examples.cluster_operations_when),
             body: PolicyBody {
-                name: "Cluster Operations".into(),
-                description: "Operations on a shared cluster are approved by two people from different teams.".into(),
+                name: t!(examples.cluster_operations_name).into(),
+                description: t!(examples.cluster_operations_description).into(),
                 scope: "cluster".into(),
                 actions: cluster_actions(),
                 except_actions: Vec::new(),
@@ -104,10 +104,10 @@ pub fn presets() -> Vec<Preset> {
         },
         Preset {
             key: "four-eyes-for-security",
-            when: "For cluster tokens, break-glass, policy changes and project deletions. No one does these alone.",
+            when: t!(examples.four_eyes_when),
             body: PolicyBody {
-                name: "Four Eyes for Security".into(),
-                description: "Actions that can get around other policies need a second administrator.".into(),
+                name: t!(examples.four_eyes_name).into(),
+                description: t!(examples.four_eyes_description).into(),
                 scope: "organization".into(),
                 actions: keys(&[
                     Action::ProjectDelete,

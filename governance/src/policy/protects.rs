@@ -18,7 +18,7 @@ impl Template {
 
 /// "every action", or "every action except starting break-glass and changing policies".
 pub fn every_action(except: &BTreeSet<Action>, actions: &Actions) -> String {
-    format!("every action{}", but_for(except, actions))
+    t!(policy.every_action_except, exceptions = but_for(except, actions))
 }
 
 /// " except starting break-glass and changing policies"; nothing where nothing is left out.
@@ -27,8 +27,8 @@ pub(super) fn but_for(except: &BTreeSet<Action>, actions: &Actions) -> String {
     let left_out: Vec<Cow<str>> = except.iter().rev().map(|action| doing(*action, actions)).collect();
     match left_out.as_slice() {
         [] => String::new(),
-        [one] => format!(" except {one}"),
-        [most @ .., last] => format!(" except {} and {last}", most.join(", ")),
+        [one] => t!(policy.except_one, action = one),
+        [most @ .., last] => t!(policy.except_many, actions = most.join(", "), last),
     }
 }
 

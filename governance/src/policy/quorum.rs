@@ -59,7 +59,7 @@ impl Quorum {
 
     /// The quorum in a few words: "2 approvals from 2 different teams, including 1 from SRE and 1 from a tech-lead".
     pub fn sentence(&self, roster: &Roster) -> String {
-        self.needed(roster).phrase().unwrap_or_else(|| "no approval".to_owned())
+        self.needed(roster).phrase().unwrap_or_else(|| t!(policy.no_approval).to_owned())
     }
 }
 

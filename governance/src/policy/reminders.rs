@@ -2,7 +2,6 @@
 //!
 //! They change who is told, never who may approve: whoever an escalation tells approves only where they could before.
 
-use super::quorum::count_of;
 use crate::fields::FieldErrors;
 use crate::ids::TeamId;
 use crate::people::Roster;
@@ -66,17 +65,17 @@ impl Reminders {
 
     /// "after 4 hours approvers are reminded, after 24 hours SRE is notified".
     pub fn sentence(&self, roster: &Roster) -> String {
-        let reminder = self.remind_after.map(|after| format!("after {} approvers are reminded", hours(after)));
-        let escalation = self
-            .escalation
-            .map(|Escalation { after, to }| format!("after {} {} is notified", hours(after), roster.team_name(to)));
+        let reminder = self.remind_after.map(|after| t!(policy.reminder_after, hours = hours(after)));
+        let escalation = self.escalation.map(|Escalation { after, to }| {
+            t!(policy.escalation_after, hours = hours(after), team = roster.team_name(to))
+        });
         reminder.into_iter().chain(escalation).collect::<Vec<_>>().join(", ")
     }
 }
 
 /// A number of hours in words.
 pub(super) fn hours(hours: u32) -> String {
-    count_of(hours as usize, "hour")
+    t!(policy.hours, count = hours)
 }
 
 /// Reminders. Set a reminder, an escalation, or both.
@@ -113,7 +112,7 @@ impl RemindersBody {
         if let (Some(first), Some(then)) = (remind_after, after)
             && then <= first
         {
-            errors.add(ESCALATE, "must be later than the reminder");
+            errors.add(ESCALATE, t!(policy_errors.escalation_too_early));
         }
         let named = self.escalate_to.as_deref().map(str::trim).filter(|team| !team.is_empty());
         let to = named.and_then(|text| {
@@ -124,10 +123,10 @@ impl RemindersBody {
             team.map(|team| team.id)
         });
         match (self.escalate_after_hours, named) {
-            (Some(_), None) => errors.add(TO, "is required with escalateAfterHours"),
-            (None, Some(_)) => errors.add(ESCALATE, "is required with escalateTo"),
+            (Some(_), None) => errors.add(TO, t!(policy_errors.escalation_team_required)),
+            (None, Some(_)) => errors.add(ESCALATE, t!(policy_errors.escalation_hours_required)),
             (None, None) if self.remind_after_hours.is_none() => {
-                errors.add(REMIND, "is required without an escalation");
+                errors.add(REMIND, t!(policy_errors.reminder_required));
             }
             _ => {}
         }
@@ -150,7 +149,7 @@ impl From<&Reminders> for RemindersBody {
 fn within(errors: &mut FieldErrors, field: &str, value: i64, most: i64) -> Option<u32> {
     let hours = u32::try_from(value).ok().filter(|_| (1..=most).contains(&value));
     if hours.is_none() {
-        errors.add(field, format!("must be a whole number of hours from 1 to {most}"));
+        errors.add(field, t!(policy_errors.hours_out_of_range, most));
     }
     hours
 }

@@ -97,8 +97,12 @@ pub fn resolve_over(
         let mut why = vec![bound_at(bound.here(*id, stand), directory), protects(policy, action, directory)];
         why.extend(template.conditions.labels.check(&stand.labels, stand.noun));
         why.extend(template.conditions.check(at, stand.environment, zone));
-        let says = if told.is_some() { "applies" } else { "doesn't apply" };
-        let finding = Finding::new(Rule::Policy, told.is_some(), format!("{} {says}", template.name));
+        let says = if told.is_some() {
+            t!(evaluation.applies, policy = template.name)
+        } else {
+            t!(evaluation.does_not_apply, policy = template.name)
+        };
+        let finding = Finding::new(Rule::Policy, told.is_some(), says);
         resolution.findings.push(finding.because(why));
         if let Some(mode) = causes.values().map(|binding| binding.mode).max() {
             let bindings = causes.into_values().cloned().collect();
@@ -126,9 +130,9 @@ impl Stand<'_> {
 
 const fn noun(target: &Target) -> &'static str {
     match target {
-        Target { environment: Some(_), .. } => "this environment",
-        Target { cluster: Some(_), .. } => "this cluster",
-        _ => "the target",
+        Target { environment: Some(_), .. } => t!(evaluation.this_environment),
+        Target { cluster: Some(_), .. } => t!(evaluation.this_cluster),
+        _ => t!(evaluation.the_target),
     }
 }
 
@@ -154,24 +158,24 @@ impl<'a> ByPlace<'a> {
 fn bound_at<'a>(here: impl Iterator<Item = &'a Binding>, directory: &Directory) -> Finding {
     let places: Vec<String> = here
         .map(|binding| {
-            let observed = if binding.mode == Mode::Observe { ", test mode" } else { "" };
+            let observed = if binding.mode == Mode::Observe { t!(evaluation.binding_test_mode) } else { "" };
             format!("{} ({}{observed})", binding.place.name(directory), binding.place.scope())
         })
         .collect();
     if places.is_empty() {
-        return Finding::new(Rule::Bound, false, "doesn't apply to this target");
+        return Finding::new(Rule::Bound, false, t!(evaluation.not_bound));
     }
-    Finding::new(Rule::Bound, true, format!("bound to {}", places.join(" and ")))
+    Finding::new(Rule::Bound, true, t!(evaluation.bound_to, places = places.join(t!(policy.spaced_and))))
 }
 
 fn protects(policy: &Policy, action: Action, directory: &Directory) -> Finding {
     let template = &policy.template;
     let says = if !template.protects(action) {
-        format!("doesn't protect {action}")
+        t!(evaluation.does_not_protect, action)
     } else if template.actions.is_empty() {
-        format!("protects {}", every_action(&template.except_actions, directory.actions()))
+        t!(evaluation.protects, action = every_action(&template.except_actions, directory.actions()))
     } else {
-        format!("protects {action}")
+        t!(evaluation.protects, action)
     };
     Finding::new(Rule::Protects, template.protects(action), says)
 }

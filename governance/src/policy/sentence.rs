@@ -15,32 +15,49 @@ impl Template {
     ///
     /// The scope is left out: it says where the policy can be bound, and nothing of what it asks.
     pub fn sentence(&self, roster: &Roster, known: &Actions, organization_zone: Tz) -> String {
-        let needs = if self.actions.is_empty() { "needs" } else { "need" };
+        let needs = if self.actions.is_empty() { t!(policy.needs_singular) } else { t!(policy.needs_plural) };
         let what = what(self, known);
         let approvals = self.approvals_in_words(roster);
         let when = when(&self.conditions, organization_zone);
-        let requester =
-            if self.requester_can_approve { "the requester can approve, too" } else { "the requester can't approve" };
-        let confirmed = if self.require_step_up { "; approvers must confirm with a passkey or a code" } else { "" };
-        let delegates = if self.allow_delegates { "; delegates can approve for people who are away" } else { "" };
+        let requester = if self.requester_can_approve {
+            t!(policy.requester_can_approve)
+        } else {
+            t!(policy.requester_cannot_approve)
+        };
+        let confirmed = if self.require_step_up { t!(policy.must_confirm) } else { "" };
+        let delegates = if self.allow_delegates { t!(policy.delegates_can_approve) } else { "" };
         let proved = if self.conditions.unknown_trigger == Some(UnknownTrigger::BlockUnproved) {
-            "; pipelines must prove with an ID token who started them"
+            t!(policy.must_prove_starter)
         } else {
             ""
         };
-        let reason = if self.conditions.require_reason { "a reason is required, and " } else { "" };
+        let reason = if self.conditions.require_reason { t!(policy.reason_required) } else { "" };
         let told = self.reminders.as_ref().map(|reminders| format!("; {}", reminders.sentence(roster)));
         let told = told.unwrap_or_default();
-        format!("{what} {needs} {approvals}, {when}; {reason}{requester}{confirmed}{delegates}{proved}{told}.")
+        t!(
+            policy.sentence,
+            what,
+            needs,
+            approvals,
+            when,
+            reason,
+            requester,
+            confirmed,
+            delegates,
+            proved,
+            reminders = told
+        )
     }
 
     fn approvals_in_words(&self, roster: &Roster) -> String {
         let names = self.approver_names(roster);
-        let approvers = (!names.is_empty()).then(|| list(&names, "or"));
+        let approvers = (!names.is_empty()).then(|| list(&names, t!(policy.or)));
         let needed = NeededApprovals { approvers, ..self.quorum.needed(roster) };
         match needed.phrase() {
-            None => "no approval".to_owned(),
-            Some(phrase) if self.approvers.is_some() && names.is_empty() => format!("{phrase} that no one can give"),
+            None => t!(policy.no_approval).to_owned(),
+            Some(phrase) if self.approvers.is_some() && names.is_empty() => {
+                t!(policy.no_one_can_give, approvals = phrase)
+            }
             Some(phrase) => phrase,
         }
     }
@@ -60,25 +77,25 @@ fn what(Template { actions, except_actions, conditions, .. }: &Template, known: 
         all.map(|definition| definition.action).eq(actions.iter().copied())
     };
     let subject = if names.is_empty() {
-        "every action".to_owned()
+        t!(policy.every_action).to_owned()
     } else if category(Category::Project) {
-        "all project actions".to_owned()
+        t!(policy.all_project_actions).to_owned()
     } else if category(Category::Cluster) {
-        "all cluster actions".to_owned()
+        t!(policy.all_cluster_actions).to_owned()
     } else if names.len() > NAMED {
         let others = names.len() + 1 - NAMED;
-        format!("{} and {others} other actions", names[..NAMED - 1].join(", "))
+        t!(policy.actions_and_others, actions = names[..NAMED - 1].join(", "), count = others)
     } else {
-        list(&names, "and")
+        list(&names, t!(policy.and))
     };
     let environments: Vec<String> = conditions.environments.iter().cloned().collect();
     let lead_there = definitions.iter().all(|definition| definition.is_some_and(Definition::leads_to));
     let place = match environments.is_empty() {
         true => String::new(),
         false if !actions.is_empty() && lead_there => {
-            format!(" to {}", list(&environments, "or"))
+            t!(policy.to_environments, environments = list(&environments, t!(policy.or)))
         }
-        false => format!(" in {}", list(&environments, "or")),
+        false => t!(policy.in_environments, environments = list(&environments, t!(policy.or))),
     };
     let labels = conditions.labels.sentence().map(|labels| format!(" {labels}")).unwrap_or_default();
     capital(&format!("{subject}{place}{labels}{}", but_for(except_actions, known)))
@@ -88,12 +105,12 @@ fn when(conditions: &Conditions, organization_zone: Tz) -> String {
     let days = days(&conditions.weekdays);
     let hours = conditions.hours.map(|hours| format!("{:02}:00–{:02}:00", hours.start(), hours.end()));
     let when = match (days, hours) {
-        (None, None) => return "at any time".to_owned(),
+        (None, None) => return t!(policy.at_any_time).to_owned(),
         (Some(days), None) => days,
-        (None, Some(hours)) => format!("daily {hours}"),
+        (None, Some(hours)) => t!(policy.daily, hours),
         (Some(days), Some(hours)) => match conditions.time_match {
             TimeMatch::All => format!("{days} {hours}"),
-            TimeMatch::Any => format!("{days} and daily {hours}"),
+            TimeMatch::Any => t!(policy.days_and_daily, days, hours),
         },
     };
     format!("{when} ({})", conditions.zone(organization_zone))
@@ -104,13 +121,13 @@ fn days(days: &BTreeSet<Weekday>) -> Option<String> {
     if days.is_empty() {
         None
     } else if *days == BTreeSet::from([Monday, Tuesday, Wednesday, Thursday, Friday]) {
-        Some("on weekdays".to_owned())
+        Some(t!(policy.on_weekdays).to_owned())
     } else if *days == BTreeSet::from([Saturday, Sunday]) {
-        Some("at weekends".to_owned())
+        Some(t!(policy.at_weekends).to_owned())
     } else if days.len() == 7 {
-        Some("every day".to_owned())
+        Some(t!(policy.every_day).to_owned())
     } else {
-        let names: Vec<String> = days.iter().map(|day| format!("{}s", day.title())).collect();
-        Some(format!("on {}", list(&names, "and")))
+        let names: Vec<String> = days.iter().map(|day| t!(policy.day_plural, day = day.title())).collect();
+        Some(t!(policy.on_named_days, days = list(&names, t!(policy.and))))
     }
 }

@@ -62,8 +62,8 @@ impl Week {
     /// is the local day of the instant: "Friday: 22:00 to 06:00" would promise hours of Saturday.
     pub fn lines(self) -> Vec<WeekLine> {
         if self.0.iter().all(|hours| *hours == self.0[0]) {
-            let hours = if self.0[0] == 0 { "never".to_owned() } else { every_day(self.0[0]) };
-            return vec![WeekLine { days: "Every day".to_owned(), hours }];
+            let hours = if self.0[0] == 0 { t!(policy.week_never).to_owned() } else { every_day(self.0[0]) };
+            return vec![WeekLine { days: t!(policy.week_every_day).to_owned(), hours }];
         }
         let mut told = Vec::new();
         let mut lines = Vec::new();
@@ -96,16 +96,16 @@ fn runs(hours: u32) -> Vec<(u32, u32)> {
 
 fn words(hours: u32) -> String {
     if hours == ALL_DAY {
-        return "all day".to_owned();
+        return t!(policy.week_all_day).to_owned();
     }
-    let run = |(start, end): (u32, u32)| format!("{start:02}:00 to {end:02}:00");
-    runs(hours).into_iter().map(run).collect::<Vec<_>>().join(" and ")
+    let run = |(start, end): (u32, u32)| t!(policy.hour_range, start, end);
+    runs(hours).into_iter().map(run).collect::<Vec<_>>().join(t!(policy.spaced_and))
 }
 
 /// Hours that are the same every day may cross midnight in words, too.
 fn every_day(hours: u32) -> String {
     match runs(hours).as_slice() {
-        [(0, end), (start, 24)] => format!("{start:02}:00 to {end:02}:00"),
+        [(0, end), (start, 24)] => t!(policy.hour_range, start, end),
         _ => words(hours),
     }
 }
@@ -115,7 +115,7 @@ fn names(days: &[usize]) -> String {
     let title = |day: usize| Weekday::ALL[day].title();
     let runs = days.chunk_by(|one, next| one + 1 == *next);
     let name = |run: &[usize]| match run {
-        [first, .., last] if run.len() > 2 => format!("{} to {}", title(*first), title(*last)),
+        [first, .., last] if run.len() > 2 => t!(policy.week_day_range, first = title(*first), last = title(*last)),
         _ => run.iter().map(|day| title(*day)).collect::<Vec<_>>().join(", "),
     };
     runs.map(name).collect::<Vec<_>>().join(", ")

@@ -48,45 +48,59 @@ pub fn words(template: &Template, roster: &Roster, known: &Actions) -> Vec<Field
         reminders,
     } = template;
     let approvers =
-        approvers.as_ref().map_or_else(|| "Everyone who can review".to_owned(), |named| by(named, quorum, roster));
+        approvers.as_ref().map_or_else(|| t!(policy.approvers_open).to_owned(), |named| by(named, quorum, roster));
     let different = (quorum.min_distinct_teams > 0).then(|| quorum.min_distinct_teams.to_string());
-    let both = if conditions.time_match == TimeMatch::Any { "Either is enough" } else { "Both must hold" };
+    let both = if conditions.time_match == TimeMatch::Any { t!(policy.match_either) } else { t!(policy.match_both) };
     let unknown = match conditions.unknown_trigger {
-        Some(UnknownTrigger::Block) => "Blocked",
-        Some(UnknownTrigger::BlockUnproved) => "Blocked, like all jobs without an ID token",
-        Some(UnknownTrigger::Allow) => "Allowed",
-        None => "Blocked for service accounts",
+        Some(UnknownTrigger::Block) => t!(policy.unknown_starter_blocked),
+        Some(UnknownTrigger::BlockUnproved) => t!(policy.unknown_starter_blocked_unproved),
+        Some(UnknownTrigger::Allow) => t!(policy.unknown_starter_allowed),
+        None => t!(policy.unknown_starter_default),
     };
-    let zone = conditions.timezone.map_or("The organization's", |zone| zone.name());
+    let zone = conditions.timezone.map_or(t!(policy.zone_of_organization), |zone| zone.name());
     let reminder = reminders.as_ref().and_then(|reminders| reminders.remind_after);
     let escalation = reminders.as_ref().and_then(|reminders| reminders.escalation);
-    let escalation = escalation
-        .map(|Escalation { after, to }| format!("{} is notified after {}", roster.team_name(to), in_hours(after)));
+    let escalation = escalation.map(|Escalation { after, to }| {
+        t!(policy.escalation_value, team = roster.team_name(to), hours = in_hours(after))
+    });
     let named: Vec<Cow<str>> = actions.iter().map(|action| known.name(*action)).collect();
     let texts = [
-        ("Name", name.clone()),
-        ("Description", if description.is_empty() { "None".to_owned() } else { description.clone() }),
-        ("Scope", capital(scope.word())),
-        ("Actions", list(named.iter().map(|name| &**name), &capital(&every_action(except_actions, known)))),
-        ("Approvers", approvers),
-        ("Approvals", quorum.min_approvals.to_string()),
-        ("Different teams", different.unwrap_or_else(|| "Any".to_owned())),
-        ("One from each team", names(quorum.required_team_ids.iter().map(|id| roster.team_name(*id)))),
-        ("One from each role", names(quorum.required_org_roles.iter().map(|id| roster.role_name(*id)))),
-        ("Each of these people", names(quorum.required_user_ids.iter().map(|id| roster.member_name(*id)))),
-        ("Requester can approve", yes_no(*requester_can_approve)),
-        ("Confirm approvals", if *require_step_up { "With a passkey or a code" } else { "No" }.to_owned()),
-        ("Delegates can approve", yes_no(*allow_delegates)),
-        ("Environments", list(conditions.environments.iter().map(String::as_str), "Any")),
-        ("Labels", list(conditions.labels.texts().iter().map(String::as_str), "Any")),
-        ("Weekdays", list(conditions.weekdays.iter().map(|day| day.title()), "Any")),
-        ("Hours", conditions.hours.map_or_else(|| "Any".to_owned(), hours)),
-        ("Time zone", zone.to_owned()),
-        ("Day and hours", both.to_owned()),
-        ("Reason required", yes_no(conditions.require_reason)),
-        ("Jobs that no known member started", unknown.to_owned()),
-        ("Reminder", reminder.map_or_else(|| "None".to_owned(), |after| format!("After {}", in_hours(after)))),
-        ("Escalation", escalation.unwrap_or_else(|| "None".to_owned())),
+        (t!(policy.field_name), name.clone()),
+        (
+            t!(policy.field_description),
+            if description.is_empty() { t!(policy.none).to_owned() } else { description.clone() },
+        ),
+        (t!(policy.field_scope), capital(scope.word())),
+        (
+            t!(policy.field_actions),
+            list(named.iter().map(|name| &**name), &capital(&every_action(except_actions, known))),
+        ),
+        (t!(policy.field_approvers), approvers),
+        (t!(policy.field_approvals), quorum.min_approvals.to_string()),
+        (t!(policy.field_different_teams), different.unwrap_or_else(|| t!(policy.any).to_owned())),
+        (t!(policy.field_required_teams), names(quorum.required_team_ids.iter().map(|id| roster.team_name(*id)))),
+        (t!(policy.field_required_roles), names(quorum.required_org_roles.iter().map(|id| roster.role_name(*id)))),
+        (t!(policy.field_required_people), names(quorum.required_user_ids.iter().map(|id| roster.member_name(*id)))),
+        (t!(policy.field_requester_can_approve), yes_no(*requester_can_approve)),
+        (
+            t!(policy.field_confirm),
+            if *require_step_up { t!(policy.confirm_required) } else { t!(policy.no) }.to_owned(),
+        ),
+        (t!(policy.field_delegates), yes_no(*allow_delegates)),
+        (t!(policy.field_environments), list(conditions.environments.iter().map(String::as_str), t!(policy.any))),
+        (t!(policy.field_labels), list(conditions.labels.texts().iter().map(String::as_str), t!(policy.any))),
+        (t!(policy.field_weekdays), list(conditions.weekdays.iter().map(|day| day.title()), t!(policy.any))),
+        (t!(policy.field_hours), conditions.hours.map_or_else(|| t!(policy.any).to_owned(), hours)),
+        (t!(policy.field_zone), zone.to_owned()),
+        (t!(policy.field_time_match), both.to_owned()),
+        (t!(policy.field_reason_required), yes_no(conditions.require_reason)),
+        (t!(policy.field_unknown_starter), unknown.to_owned()),
+        (
+            t!(policy.field_reminder),
+            reminder
+                .map_or_else(|| t!(policy.none).to_owned(), |after| t!(policy.reminder_value, hours = in_hours(after))),
+        ),
+        (t!(policy.field_escalation), escalation.unwrap_or_else(|| t!(policy.none).to_owned())),
     ];
     texts.into_iter().map(|(field, says)| FieldWords { field: field.to_owned(), says }).collect()
 }
@@ -102,16 +116,19 @@ fn by(approvers: &Approvers, quorum: &Quorum, roster: &Roster) -> String {
     let teams = sorted(approvers.teams.iter().map(|id| roster.team_name(*id)));
     let roles = sorted(approvers.org_roles.iter().map(|id| roster.role_name(*id)));
     let users = sorted(approvers.users.iter().map(|id| roster.member_name(*id)));
-    let roles = roles.iter().map(|role| format!("everyone with the role {role}"));
+    let roles = roles.iter().map(|role| t!(policy.approvers_role, role));
     let all: Vec<String> =
         teams.into_iter().map(str::to_owned).chain(roles).chain(users.into_iter().map(str::to_owned)).collect();
     let Quorum { required_user_ids, required_team_ids, required_org_roles, .. } = quorum;
     let asks_for_anyone = required_user_ids.is_empty() && required_team_ids.is_empty() && required_org_roles.is_empty();
-    list(all.iter().map(String::as_str), if asks_for_anyone { "No one" } else { "Only required approvers" })
+    list(
+        all.iter().map(String::as_str),
+        if asks_for_anyone { t!(policy.approvers_no_one) } else { t!(policy.approvers_only_required) },
+    )
 }
 
 fn names<'a>(all: impl Iterator<Item = &'a str>) -> String {
-    list(sorted(all).into_iter(), "None")
+    list(sorted(all).into_iter(), t!(policy.none))
 }
 
 fn sorted<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
@@ -126,11 +143,11 @@ fn list<'a>(items: impl Iterator<Item = &'a str>, none: &str) -> String {
 }
 
 fn hours(hours: Hours) -> String {
-    format!("{:02}:00 to {:02}:00", hours.start(), hours.end())
+    t!(policy.hour_range, start = hours.start(), end = hours.end())
 }
 
 fn yes_no(yes: bool) -> String {
-    if yes { "Yes" } else { "No" }.to_owned()
+    if yes { t!(policy.yes) } else { t!(policy.no) }.to_owned()
 }
 
 #[cfg(test)]

@@ -83,23 +83,23 @@ impl Difference {
     /// What it is called.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::NewlyGated => "Newly need approval",
-            Self::NoLongerGated => "No longer need approval",
-            Self::AsksOthers => "Other approvers",
-            Self::GatedAlso => "Also need this policy",
-            Self::GatedLess => "Need other policies only",
+            Self::NewlyGated => t!(replay.newly_required_title),
+            Self::NoLongerGated => t!(replay.no_longer_required_title),
+            Self::AsksOthers => t!(replay.other_approvers_title),
+            Self::GatedAlso => t!(replay.also_required_title),
+            Self::GatedLess => t!(replay.others_only_title),
         }
     }
 
     /// What it means.
     pub const fn says(self) -> &'static str {
         match self {
-            Self::NewlyGated => "Needed no approval, but would have needed it for this policy.",
-            Self::NoLongerGated => "Needed approval only for this policy, and wouldn't have needed any.",
-            Self::AsksOthers => "Needed approval for this policy, and would have needed different approvers.",
-            Self::GatedAlso => "Needed approval for other policies, and would have needed it for this one, too.",
+            Self::NewlyGated => t!(replay.newly_required_text),
+            Self::NoLongerGated => t!(replay.no_longer_required_text),
+            Self::AsksOthers => t!(replay.other_approvers_text),
+            Self::GatedAlso => t!(replay.also_required_text),
             Self::GatedLess => {
-                "Needed approval for this and other policies, and would have needed it only for the others."
+                t!(replay.others_only_text)
             }
         }
     }

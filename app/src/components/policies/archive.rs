@@ -2,6 +2,7 @@
 
 use governance::ids::TemplateId;
 use leptos::prelude::*;
+use words::view;
 
 use super::binding_changes::Reason;
 use crate::form;
@@ -19,9 +20,8 @@ pub fn Archive(
     bindings: usize,
 ) -> impl IntoView {
     let ends = match bindings {
-        0 => "It isn't in use.".to_owned(),
-        1 => "It stops applying in 1 place.".to_owned(),
-        many => format!("It stops applying in {many} places."),
+        0 => t!(policies.archive_unused).to_owned(),
+        count => t!(policies.archive_places, count),
     };
     let typed = form::of::<ArchivePolicy>();
     // What gates nothing is no protected action.
@@ -29,20 +29,20 @@ pub fn Archive(
         view! { <Reason id="archive-reason" typed=typed.value("reason", "") error=typed.error("reason") /> }
     });
     view! {
-        <Card title="Archive policy" class="danger-zone">
+        <Card title=t!(policies.archive_title) class="danger-zone">
             <div class="flex flex-wrap items-center justify-between gap-3">
-                <p class="flex-1 basis-64 text-muted">"New requests won't need this approval. Pending ones still do."</p>
-                <Button opens="archive" variant=Variant::DangerQuiet icon=Glyph::Archive>"Archive policy…"</Button>
+                <p class="flex-1 basis-64 text-muted">{t!(policies.archive_hint)}</p>
+                <Button opens="archive" variant=Variant::DangerQuiet icon=Glyph::Archive>{t!(policies.archive_open)}</Button>
             </div>
         </Card>
-        <Dialog id="archive" title=format!("Archive {name}?")>
-            <p>{ends} " New requests won't need this approval. Pending ones still do. You can't undo this."</p>
+        <Dialog id="archive" title=t!(policies.archive_question, name)>
+            <p>{rich!(policies.archive_text, places = ends)}</p>
             <Form action={form::action::<ArchivePolicy>()}>
                 <input type="hidden" name="id" value=id.to_string() />
                 {reason}
                 <div class="dialog-footer">
-                    <Button closes="archive">"Cancel"</Button>
-                    <Button variant=Variant::Danger>"Archive policy"</Button>
+                    <Button closes="archive">{t!(policies.cancel)}</Button>
+                    <Button variant=Variant::Danger>{t!(policies.archive_submit)}</Button>
                 </div>
             </Form>
         </Dialog>

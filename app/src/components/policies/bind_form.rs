@@ -3,6 +3,7 @@
 use governance::Scope;
 use governance::policy::Mode;
 use leptos::prelude::*;
+use words::view;
 
 use super::LockedOut;
 use super::binding_changes::Reason;
@@ -31,10 +32,19 @@ pub fn BindForm(
     next: String,
 ) -> impl IntoView {
     let form = form::of::<Bind>();
-    let labels = [("policy", "Policy"), (level.word(), title(level)), ("reason", "Reason"), ("mode", "Mode")];
+    let labels = [
+        ("policy", t!(bindings.policy_label)),
+        (level.word(), title(level)),
+        ("reason", t!(bindings.reason_label)),
+        ("mode", t!(bindings.mode_label)),
+    ];
     let field = |name: &'static str, label: &'static str, choices: Vec<Choice>| {
         let chosen = form.value(name, "");
-        let blank = format!("Choose a {}", label.to_lowercase()).replace("a environment", "an environment");
+        let blank = if name == Scope::Environment.word() {
+            t!(bindings.choose_environment).to_owned()
+        } else {
+            t!(bindings.choose, kind = label.to_lowercase())
+        };
         view! {
             <Field name label error=form.error(name) required=true>
                 <Select choices selected=chosen blank />
@@ -51,17 +61,19 @@ pub fn BindForm(
             (hidden("policy", policy), field(level.word(), title(level), choices))
         }
         (Open::Policy { choices, .. }, Scope::Organization) => {
-            (hidden("organization", "true".to_owned()), field("policy", "Policy", choices))
+            (hidden("organization", "true".to_owned()), field("policy", t!(bindings.policy_label), choices))
         }
-        (Open::Policy { resource, choices }, _) => (hidden(level.word(), resource), field("policy", "Policy", choices)),
+        (Open::Policy { resource, choices }, _) => {
+            (hidden(level.word(), resource), field("policy", t!(bindings.policy_label), choices))
+        }
     };
     let modes = vec![
-        Choice::new(Mode::Enforce.word(), "Enforce").hint("Requests wait until they're approved."),
-        Choice::new(Mode::Observe.word(), "Test mode").hint("Logs what would have needed approval, blocks nothing."),
+        Choice::new(Mode::Enforce.word(), t!(bindings.enforce)).hint(t!(bindings.enforce_hint)),
+        Choice::new(Mode::Observe.word(), t!(bindings.test_mode)).hint(t!(bindings.test_mode_hint)),
     ];
     view! {
         <Form action={form::action::<Bind>()}>
-            <ErrorSummary errors=form.problems(&labels) title="The policy wasn't bound" />
+            <ErrorSummary errors=form.problems(&labels) title=t!(bindings.bind_failed) />
             {given}
             <input type="hidden" name="level" value=level.word() />
             <input type="hidden" name="next" value=next />
@@ -69,7 +81,7 @@ pub fn BindForm(
             {chosen}
             <RadioGroup
                 name="mode"
-                legend="Mode"
+                legend=t!(bindings.mode_label)
                 layout=ChoiceLayout::Cards
                 choices=modes
                 selected=form.value("mode", Mode::Enforce.word())
@@ -78,7 +90,7 @@ pub fn BindForm(
             <Reason id="reason" typed=form.value("reason", "") error=form.error("reason") />
             <LockedOut form=form.clone() />
             <FormFooter>
-                <Button icon=Glyph::Link>"Bind"</Button>
+                <Button icon=Glyph::Link>{t!(bindings.bind)}</Button>
             </FormFooter>
         </Form>
     }

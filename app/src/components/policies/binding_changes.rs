@@ -3,6 +3,7 @@
 use governance::policy::Mode;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::{self, Filled};
 use crate::kit::{Button, Dialog, Field, Form, Size, TextArea, Variant, VisuallyHidden};
@@ -21,15 +22,15 @@ pub fn BindingChanges(
     let (other, button, title, consequence) = match mode {
         Mode::Enforce => (
             Mode::Observe,
-            "Switch to test mode",
-            format!("Switch {} at {name} to test mode?", policy.name),
-            "It no longer blocks requests there. It logs what would have needed approval.",
+            t!(bindings.to_test_mode),
+            t!(bindings.to_test_mode_title, policy = policy.name, place = name),
+            t!(bindings.to_test_mode_text),
         ),
         Mode::Observe => (
             Mode::Enforce,
-            "Enforce",
-            format!("Enforce {} at {name}?", policy.name),
-            "New requests wait until they're approved.",
+            t!(bindings.enforce),
+            t!(bindings.enforce_title, policy = policy.name, place = name),
+            t!(bindings.enforce_text),
         ),
     };
     let (mode_dialog, unbind_dialog) = (format!("mode-{id}"), format!("unbind-{id}"));
@@ -37,12 +38,15 @@ pub fn BindingChanges(
     let (mode_reason, mode_error) = typed(form::of_row::<SetMode>("binding", &id.to_string()));
     let (unbind_reason, unbind_error) = typed(form::of_row::<Unbind>("binding", &id.to_string()));
     let mode_next = next.clone();
-    let (mode_at, unbind_at) = (format!(": {} at {name}", policy.name), format!(": {} at {name}", policy.name));
+    let (mode_at, unbind_at) = (
+        t!(bindings.which, policy = policy.name, place = name),
+        t!(bindings.which, policy = policy.name, place = name),
+    );
     let mode_variant = if other == Mode::Observe { Variant::Danger } else { Variant::Primary };
     view! {
         <div class="actions">
             <Button size=Size::Small opens=mode_dialog.clone()>{button} <VisuallyHidden>{mode_at}</VisuallyHidden></Button>
-            <Button size=Size::Small variant=Variant::DangerQuiet opens=unbind_dialog.clone()>"Unbind" <VisuallyHidden>{unbind_at}</VisuallyHidden></Button>
+            <Button size=Size::Small variant=Variant::DangerQuiet opens=unbind_dialog.clone()>{t!(bindings.unbind)} <VisuallyHidden>{unbind_at}</VisuallyHidden></Button>
         </div>
         <Question id=mode_dialog title consequence action={form::action::<SetMode>()} button variant=mode_variant>
             <input type="hidden" name="binding" value=id.to_string() />
@@ -52,10 +56,10 @@ pub fn BindingChanges(
         </Question>
         <Question
             id=unbind_dialog
-            title=format!("Unbind {} from {name}?", policy.name)
-            consequence="New requests won't need this approval. Pending ones still do."
+            title=t!(bindings.unbind_title, policy = policy.name, place = name)
+            consequence=t!(bindings.unbind_text)
             action={form::action::<Unbind>()}
-            button="Unbind"
+            button=t!(bindings.unbind)
             variant=Variant::Danger
         >
             <input type="hidden" name="binding" value=id.to_string() />
@@ -84,7 +88,7 @@ fn Question(
             <Form action>
                 {children()}
                 <div class="dialog-footer">
-                    <Button closes=closes.clone()>"Cancel"</Button>
+                    <Button closes=closes.clone()>{t!(bindings.cancel)}</Button>
                     <Button variant>{button}</Button>
                 </div>
             </Form>
@@ -108,9 +112,9 @@ pub(super) fn Reason(
         <Field
             name="reason"
             id
-            label="Reason"
+            label=t!(bindings.reason_label)
             error
-            hint="Shown to approvers if this change needs approval."
+            hint=t!(bindings.reason_hint)
         >
             <TextArea rows=2 value=typed />
         </Field>

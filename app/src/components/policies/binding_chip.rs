@@ -4,6 +4,7 @@ use governance::ids::OrganizationId;
 use governance::policy::Mode;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
+use words::view;
 
 use super::scope::{capital, glyph, path_of};
 use crate::kit::{Badge, Chip, Glyph, Tone};
@@ -19,7 +20,7 @@ pub fn BindingChip(
     /// The organization, whose own page a binding at its level leads to.
     organization: OrganizationId,
 ) -> impl IntoView {
-    let observed = (binding.mode == Mode::Observe).then_some(" · test mode");
+    let observed = (binding.mode == Mode::Observe).then_some(t!(bindings.chip_test_mode));
     let href = path_of(&binding, organization);
     view! { <Chip icon=glyph(binding.level) href=href>{capital_of(&binding)} {observed}</Chip> }
 }
@@ -38,7 +39,8 @@ pub fn BindingChips(
     organization: OrganizationId,
 ) -> impl IntoView {
     if bindings.is_empty() {
-        return view! { <Badge plain=true tone=Tone::Warn icon=Glyph::TriangleAlert>"Not in use"</Badge> }.into_any();
+        return view! { <Badge plain=true tone=Tone::Warn icon=Glyph::TriangleAlert>{t!(bindings.not_in_use)}</Badge> }
+            .into_any();
     }
     let mut bindings = bindings;
     bindings.sort_by_key(|binding| (binding.level, binding.name.clone()));
@@ -48,7 +50,7 @@ pub fn BindingChips(
     view! {
         <div class="chips">
             {chips}
-            {(more > 0).then(|| view! { <span class="text-muted">{format!("and {more} more")}</span> })}
+            {(more > 0).then(|| view! { <span class="text-muted">{t!(bindings.more, count = more)}</span> })}
         </div>
     }
     .into_any()

@@ -4,6 +4,7 @@ use governance::ids::OrganizationId;
 use governance::policy::Mode;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
+use words::view;
 
 use super::binding_changes::BindingChanges;
 use super::locked_out::LockedOutStep;
@@ -27,9 +28,9 @@ pub fn BindingTable(
     #[prop(optional_no_strip)]
     next: Option<String>,
 ) -> impl IntoView {
-    let mut columns = vec![Column::text("Resource"), Column::text("Mode")];
+    let mut columns = vec![Column::text(t!(bindings.resource_column)), Column::text(t!(bindings.mode_column))];
     if next.is_some() {
-        columns.push(Column::actions("Changes"));
+        columns.push(Column::actions(t!(bindings.changes_column)));
     }
     let rows: Vec<_> = bindings
         .into_iter()
@@ -49,7 +50,7 @@ pub fn BindingTable(
                             <a class="cell-title" href=href>{name}</a>
                         </div>
                     </Cell>
-                    <Cell label="Mode"><ModeBadge mode /></Cell>
+                    <Cell label=t!(bindings.mode_column)><ModeBadge mode /></Cell>
                     {changes}
                 </Row>
             }
@@ -65,8 +66,12 @@ pub fn ModeBadge(
     mode: Mode,
 ) -> impl IntoView {
     match mode {
-        Mode::Enforce => view! { <Badge plain=true tone=Tone::Ok icon=Glyph::Lock>"Enforced"</Badge> }.into_any(),
-        Mode::Observe => view! { <Badge plain=true tone=Tone::Info icon=Glyph::Eye>"Test mode"</Badge> }.into_any(),
+        Mode::Enforce => {
+            view! { <Badge plain=true tone=Tone::Ok icon=Glyph::Lock>{t!(bindings.enforced)}</Badge> }.into_any()
+        }
+        Mode::Observe => {
+            view! { <Badge plain=true tone=Tone::Info icon=Glyph::Eye>{t!(bindings.test_mode)}</Badge> }.into_any()
+        }
     }
 }
 
@@ -76,7 +81,7 @@ pub fn ChangeRefused() -> impl IntoView {
     let (mode, unbind) = (form::of::<SetMode>(), form::of::<Unbind>());
     let problems: Vec<_> = [&mode, &unbind].into_iter().flat_map(|form| form.problems(&[])).collect();
     view! {
-        <ErrorSummary title="The binding wasn't changed" errors=problems />
-        <LockedOutStep form=mode action={form::action::<SetMode>()} submit="Enforce" />
+        <ErrorSummary title=t!(bindings.change_failed) errors=problems />
+        <LockedOutStep form=mode action={form::action::<SetMode>()} submit=t!(bindings.enforce) />
     }
 }

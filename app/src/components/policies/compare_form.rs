@@ -2,6 +2,7 @@
 
 use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::components::comparison::{FieldChanges, Strength};
 use crate::kit::{Button, Card, Choice, Glyph, Select};
@@ -16,17 +17,19 @@ pub fn CompareForm(
     /// The new version that is chosen.
     to: u32,
 ) -> impl IntoView {
-    let choices: Vec<Choice> =
-        versions.iter().map(|version| Choice::new(version.to_string(), format!("Version {version}"))).collect();
+    let choices: Vec<Choice> = versions
+        .iter()
+        .map(|version| Choice::new(version.to_string(), t!(policies.version, number = version)))
+        .collect();
     let newer = choices.clone();
     view! {
-        <form method="get" class="filters" aria-label="Compare two versions">
+        <form method="get" class="filters" aria-label=t!(policies.compare_label)>
             <div class="filters-fields">
-                <Select name="from" label="Old version" choices selected=from.to_string() />
-                <span class="self-center text-sm text-muted" aria-hidden="true">"to"</span>
-                <Select name="to" label="New version" choices=newer selected=to.to_string() />
+                <Select name="from" label=t!(policies.compare_old) choices selected=from.to_string() />
+                <span class="self-center text-sm text-muted" aria-hidden="true">{t!(policies.compare_to)}</span>
+                <Select name="to" label=t!(policies.compare_new) choices=newer selected=to.to_string() />
             </div>
-            <Button icon=Glyph::ArrowRightLeft>"Compare"</Button>
+            <Button icon=Glyph::ArrowRightLeft>{t!(policies.compare_submit)}</Button>
         </form>
     }
 }
@@ -38,8 +41,8 @@ pub fn Compared(
     comparison: ComparisonView,
 ) -> impl IntoView {
     let title = match comparison.to {
-        Some(to) => format!("From version {} to version {to}", comparison.from),
-        None => format!("From version {} to the draft", comparison.from),
+        Some(to) => t!(policies.compared_versions, from = comparison.from, to),
+        None => t!(policies.compared_with_draft, from = comparison.from),
     };
     let changes = comparison.fields.clone();
     view! {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use governance::analysis::{PolicyFinding, PolicyFlaw};
 use governance::ids::TemplateId;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
@@ -29,10 +30,7 @@ pub fn FindingsSummary(
             }
         }
         let concerned: BTreeSet<_> = findings.iter().map(|finding| finding.policy.id).collect();
-        let title = match concerned.len() {
-            1 => "1 policy needs attention".to_owned(),
-            many => format!("{many} policies need attention"),
-        };
+        let title = t!(policies.need_attention, count = concerned.len());
         let lines: Vec<_> = flaws.into_iter().map(|(flaw, policies)| line(flaw, policies)).collect();
         view! { <Notice tone=Tone::Warn title><ul>{lines}</ul></Notice> }
     })
@@ -80,7 +78,7 @@ pub fn FindingNotices(
         .map(|finding| {
             let other = finding.other.map(|other| {
                 let href = format!("/approval-policies/{}", other.id);
-                view! { " "<a class="link" href=href>{format!("See {}", other.name)}</a>"." }
+                view! { " "<a class="link" href=href>{t!(policies.see_other, policy = other.name)}</a>"." }
             });
             view! {
                 <Notice tone=Tone::Warn title=finding.code.title()>{finding.says}" "{finding.advice}{other}</Notice>

@@ -3,6 +3,7 @@
 use governance::ids::TemplateId;
 use governance::wire::policies::VersionView;
 use leptos::prelude::*;
+use words::view;
 
 use super::RestoreDialog;
 use crate::components::comparison::FieldChanges;
@@ -52,21 +53,25 @@ fn item(
 ) -> impl IntoView {
     let number = version.version;
     let first = number == 1;
-    let did = if first { " created version " } else { " saved version " };
-    let sentence = view! { <strong>{version.saved_by.name}</strong>{did}{number} };
+    let name = version.saved_by.name;
+    let sentence = if first {
+        view! { {rich!(policies.created_version, name = <strong>{name}</strong>, number)} }.into_any()
+    } else {
+        view! { {rich!(policies.saved_version, name = <strong>{name}</strong>, number)} }.into_any()
+    };
     let changes = version.changes;
     let what = (!first).then(|| view! { <FieldChanges changes /> });
     let whole: Vec<_> =
         version.fields.into_iter().map(|field| view! { <Fact term=field.field>{field.says}</Fact> }).collect();
     let compared = (number != current).then(|| {
         let href = format!("/approval-policies/{id}/versions?from={number}&to={current}");
-        view! { <a class="link text-sm" href=href>{format!("Compare version {number} with the current one")}</a> }
+        view! { <a class="link text-sm" href=href>{t!(policies.compare_with_current, number)}</a> }
     });
     let restore = restorable.map(|restorable| {
         let opens = format!("restore-{number}");
-        let named = format!(" version {number}");
+        let named = t!(policies.restore_which, number);
         view! {
-            <Button size=Size::Small icon=Glyph::RotateCcw opens>"Restore" <VisuallyHidden>{named}</VisuallyHidden></Button>
+            <Button size=Size::Small icon=Glyph::RotateCcw opens>{t!(policies.restore)} <VisuallyHidden>{named}</VisuallyHidden></Button>
             <RestoreDialog restorable version=number />
         }
     });
@@ -75,11 +80,11 @@ fn item(
     view! {
         <TimelineItem
             icon=if first { Glyph::Plus } else { Glyph::Pencil }
-            sentence=sentence.into_any()
+            sentence
             time=moment.distance(version.saved_at)
         >
             {what}
-            <Disclosure summary="Every field of this version"><Facts>{whole}</Facts></Disclosure>
+            <Disclosure summary=t!(policies.every_field)><Facts>{whole}</Facts></Disclosure>
             {actions}
         </TimelineItem>
     }

@@ -3,6 +3,7 @@
 use governance::policy::protects::every_action_but;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
+use words::view;
 
 use super::scope::capital;
 use crate::actions;
@@ -22,34 +23,38 @@ pub fn InWords(
             body.actions.iter().map(|key| action_title(key)).map(|action| view! { <Chip>{action}</Chip> }).collect();
         view! { <div class="chips">{chips}</div> }.into_any()
     };
-    let reason = if body.conditions.require_reason { "Required" } else { "Optional" };
+    let reason =
+        if body.conditions.require_reason { t!(policies.reason_required) } else { t!(policies.reason_optional) };
     let unknown = body.conditions.unknown_trigger.as_deref().map(|asked| match asked {
-        "block" => "Blocks the request",
-        "block-unproved" => "Blocks the request, and all jobs without an ID token",
-        _ => "Doesn't block the request",
+        "block" => t!(policies.unknown_starter_blocks),
+        "block-unproved" => t!(policies.unknown_starter_blocks_unproved),
+        _ => t!(policies.unknown_starter_allows),
     });
-    let own =
-        if body.requester_can_approve { "Can approve their own request" } else { "Can't approve their own request" };
+    let own = if body.requester_can_approve {
+        t!(policies.requester_can_approve)
+    } else {
+        t!(policies.requester_cannot_approve)
+    };
     let warning = body.requester_can_approve.then(|| {
         view! {
-            <Notice tone=Tone::Warn title="No separation of duties">
-                "Disabling self-approval prevention is strongly discouraged for production environments."
+            <Notice tone=Tone::Warn title=t!(policies.self_approval_title)>
+                {t!(policies.self_approval_text)}
             </Notice>
         }
     });
     view! {
         <div class="grid gap-4">
             <Facts>
-                <Fact term="Protects">{actions}</Fact>
-                <Fact term="Needs">{capital(&policy.quorum_says)}</Fact>
-                <Fact term="Can approve">{policy.approvers_say}</Fact>
-                <Fact term="Applies">{capital(&policy.conditions_say)}</Fact>
-                <Fact term="Reason">{reason}</Fact>
-                <Fact term="Requester">{own}</Fact>
-                {body.require_step_up.then(|| view! { <Fact term="Approvers">"Confirm with a passkey or a code"</Fact> })}
-                {body.allow_delegates.then(|| view! { <Fact term="Delegates">"Can approve for people who are away"</Fact> })}
-                {unknown.map(|says| view! { <Fact term="Unknown job starter">{says}</Fact> })}
-                {policy.reminders_say.map(|says| view! { <Fact term="Waiting long">{capital(&says)}</Fact> })}
+                <Fact term=t!(policies.protects)>{actions}</Fact>
+                <Fact term=t!(policies.needs)>{capital(&policy.quorum_says)}</Fact>
+                <Fact term=t!(policies.can_approve)>{policy.approvers_say}</Fact>
+                <Fact term=t!(policies.applies)>{capital(&policy.conditions_say)}</Fact>
+                <Fact term=t!(policies.reason)>{reason}</Fact>
+                <Fact term=t!(policies.requester)>{own}</Fact>
+                {body.require_step_up.then(|| view! { <Fact term=t!(policies.approvers)>{t!(policies.approvers_confirm)}</Fact> })}
+                {body.allow_delegates.then(|| view! { <Fact term=t!(policies.delegates)>{t!(policies.delegates_can_approve)}</Fact> })}
+                {unknown.map(|says| view! { <Fact term=t!(policies.unknown_starter)>{says}</Fact> })}
+                {policy.reminders_say.map(|says| view! { <Fact term=t!(policies.reminders)>{capital(&says)}</Fact> })}
             </Facts>
             {warning}
         </div>

@@ -1,6 +1,7 @@
 //! The warning of a policy that nobody could satisfy, or not for every requester.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::scope::capital;
 use crate::kit::{Glyph, Icon, Notice, Tone};
@@ -17,15 +18,17 @@ pub fn Infeasible(
     #[prop(optional)]
     can_invite: bool,
 ) -> impl IntoView {
-    let invite =
-        move || can_invite.then(|| view! { <p><a class="link" href="/settings/invitations">"Invite people"</a></p> });
+    let invite = move || {
+        can_invite
+            .then(|| view! { <p><a class="link" href="/settings/invitations">{t!(policies.invite_people)}</a></p> })
+    };
     let lines = |reasons: Vec<String>| -> Vec<_> {
         reasons.iter().map(|reason| view! { <li>{capital(reason)}"."</li> }).collect()
     };
     let never = (!reasons.is_empty()).then(|| {
         view! {
-            <Notice tone=Tone::Warn title="Not enough people can approve this">
-                <p>"Requests that need this policy would wait until they expire:"</p>
+            <Notice tone=Tone::Warn title=t!(policies.infeasible_title)>
+                <p>{t!(policies.infeasible_text)}</p>
                 <ul>{lines(reasons)}</ul>
                 {invite()}
             </Notice>
@@ -33,8 +36,8 @@ pub fn Infeasible(
     });
     let not_for_all = (!in_vain.is_empty()).then(|| {
         view! {
-            <Notice tone=Tone::Warn title="Some requests can't be approved">
-                <p>"Some requests that need this policy would wait until they expire:"</p>
+            <Notice tone=Tone::Warn title=t!(policies.partly_infeasible_title)>
+                <p>{t!(policies.partly_infeasible_text)}</p>
                 <ul>{lines(in_vain)}</ul>
                 {invite()}
             </Notice>
@@ -51,7 +54,7 @@ pub fn InfeasibleLine(
     /// Whose requests nobody could finish although others' could be, in sentences.
     in_vain: Vec<String>,
 ) -> impl IntoView {
-    let never = (!reasons.is_empty()).then(|| format!("Not enough people can approve this: {}.", reasons.join("; ")));
+    let never = (!reasons.is_empty()).then(|| t!(policies.infeasible_because, reasons = reasons.join("; ")));
     let lines = never.into_iter().chain(in_vain.into_iter().map(|sentence| format!("{sentence}.")));
     let lines = lines.map(|says| {
         view! {

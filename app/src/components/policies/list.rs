@@ -5,6 +5,7 @@ use governance::ids::OrganizationId;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
 use service::policies::PendingChange;
+use words::view;
 
 use super::scope::capital;
 use super::{BindingChips, FindingLines, InfeasibleLine, PendingChips, about};
@@ -23,9 +24,16 @@ pub fn PolicyList(
     /// Their organization.
     organization: OrganizationId,
 ) -> impl IntoView {
-    let columns = ["Policy", "Needs", "Applies", "Bound to"].map(Column::text).to_vec();
+    let columns = [
+        t!(policies.policy_column),
+        t!(policies.needs_column),
+        t!(policies.applies_column),
+        t!(policies.bound_to_column),
+    ]
+    .map(Column::text)
+    .to_vec();
     let rows: Vec<_> = policies.into_iter().map(|policy| row(policy, &findings, &pending, organization)).collect();
-    view! { <Table caption="Policies" columns tall=true>{rows}</Table> }
+    view! { <Table caption=t!(policies.title) columns tall=true>{rows}</Table> }
 }
 
 fn row(
@@ -41,13 +49,13 @@ fn row(
     let body = policy.body;
     // That every reviewer can approve goes without saying.
     let approvers = body.approvers.is_some().then_some(policy.approvers_say);
-    let reason = body.conditions.require_reason.then_some("A reason is required");
+    let reason = body.conditions.require_reason.then_some(t!(policies.reason_is_required));
     // What an archived policy would need, nobody waits for.
     let infeasible = (!policy.archived).then(|| {
         view! { <InfeasibleLine reasons=policy.infeasible in_vain=policy.in_vain /> }
     });
     let bound = if policy.archived {
-        view! { <span class="text-muted">"Archived"</span> }.into_any()
+        view! { <span class="text-muted">{t!(policies.archived)}</span> }.into_any()
     } else if !changes.is_empty() {
         // What waits to be bound isn't told as bound to nothing.
         let bindings =
@@ -66,19 +74,19 @@ fn row(
                     <FindingLines findings />
                 </div>
             </Cell>
-            <Cell label="Needs">
+            <Cell label=t!(policies.needs_column)>
                 <div class="lg:min-w-40">
                     <p>{capital(&policy.quorum_says)}</p>
                     {approvers.map(|says| view! { <p class="text-sm text-muted">{says}</p> })}
                 </div>
             </Cell>
-            <Cell label="Applies">
+            <Cell label=t!(policies.applies_column)>
                 <div class="lg:min-w-36">
                     <p>{capital(&policy.conditions_say)}</p>
                     {reason.map(|reason| view! { <p class="text-sm text-muted">{reason}</p> })}
                 </div>
             </Cell>
-            <Cell label="Bound to">{bound}</Cell>
+            <Cell label=t!(policies.bound_to_column)>{bound}</Cell>
         </Row>
     }
 }

@@ -2,13 +2,14 @@
 
 use governance::payload::Digest;
 use leptos::prelude::*;
+use words::view;
 
 use super::scope::capital;
 use crate::form::Filled;
 use crate::kit::{Button, Field, Form, Notice, TextInput, Tone, Variant};
 
 /// What is typed to go on.
-const PHRASE: &str = "I understand";
+const PHRASE: &str = t!(policies.lockout_phrase);
 
 /// In a form that came back because no one could take the change back: what would be stuck and until when, and the
 /// field that confirms it. Nothing otherwise.
@@ -21,7 +22,7 @@ pub fn LockedOut(
     // Who has seen the question before and typed something else. What is stuck may have changed since, so the phrase
     // itself is typed anew.
     let unanswered = !form.value("confirmed", "").is_empty() && !is_phrase(&typed);
-    let error = unanswered.then(|| format!("Type “{PHRASE}” to continue."));
+    let error = unanswered.then(|| t!(policies.lockout_error, phrase = PHRASE));
     let typed = if unanswered { typed } else { String::new() };
     form.impact().map(|impact| {
         let seen = impact.digest().to_string();
@@ -31,12 +32,12 @@ pub fn LockedOut(
             .map(|policy| view! { <li><strong>{policy.name}</strong>": "{capital(&policy.reasons.join("; "))}"."</li> })
             .collect();
         view! {
-            <Notice tone=Tone::Warn title="This could lock you out">
+            <Notice tone=Tone::Warn title=t!(policies.lockout_title)>
                 <ul>{stuck}</ul>
-                <p>"Add someone who can approve first, or leave these actions out of the policy."</p>
+                <p>{t!(policies.lockout_advice)}</p>
             </Notice>
             <input type="hidden" name="confirmed" value=seen />
-            <Field name="understood" label=format!("Type “{PHRASE}” to do it anyway") error>
+            <Field name="understood" label=t!(policies.lockout_label, phrase = PHRASE) error>
                 <TextInput value=typed autocomplete="off" />
             </Field>
         }

@@ -1,16 +1,14 @@
 //! Pending requests that are still under an older version of a policy.
 
 use governance::ids::TemplateId;
-use governance::policy::quorum::count_of;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Notice, Tone};
 
 /// How many there are, as a sentence; `None` where there are none.
 pub fn on_older_versions(count: u64) -> Option<String> {
-    let requests = count_of(usize::try_from(count).unwrap_or(usize::MAX), "pending request");
-    let verb = if count == 1 { "uses" } else { "use" };
-    (count > 0).then(|| format!("{requests} still {verb} an older version of this policy."))
+    (count > 0).then(|| t!(policies.older_versions_title, count))
 }
 
 /// Says how many there are, and leads to them; nothing where there are none.
@@ -25,8 +23,7 @@ pub fn OlderVersions(
         let href = format!("/approvals?view=pending&policy={id}");
         view! {
             <Notice tone=Tone::Warn title=says>
-                "Open a request to re-evaluate it under the current version. "
-                <a class="link" href=href>"View pending requests"</a>
+                {rich!(policies.older_versions_text, link = <a class="link" href=href>{t!(policies.view_pending)}</a>)}
             </Notice>
         }
     })

@@ -3,6 +3,7 @@
 use governance::ids::TemplateId;
 use leptos::prelude::*;
 use service::policies::PendingChange;
+use words::view;
 
 use crate::kit::{Chip, Glyph, Notice, Tone};
 
@@ -25,7 +26,7 @@ pub fn PendingChips(
 ) -> impl IntoView {
     let chips = requests_about(&changes, policy).into_iter().map(|(change, _)| {
         let href = format!("/approvals/{}", change.request);
-        let says = format!("Waiting for approval · #{}", change.number);
+        let says = t!(policies.change_pending, number = change.number);
         view! { <Chip icon=Glyph::Clock href=href>{says}</Chip> }
     });
     let chips: Vec<_> = chips.collect();
@@ -43,7 +44,7 @@ pub fn PendingNotices(
     let notices = requests_about(&changes, policy).into_iter().map(|(change, says)| {
         let (href, number) = (format!("/approvals/{}", change.request), format!("#{}", change.number));
         view! {
-            <Notice tone=Tone::Info icon=Glyph::Clock title="Waiting for approval">
+            <Notice tone=Tone::Info icon=Glyph::Clock title=t!(policies.change_pending_title)>
                 {says} " · " <a class="link" href=href>{number}</a>
             </Notice>
         }

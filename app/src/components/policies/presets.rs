@@ -2,6 +2,7 @@
 
 use governance::policy::presets::{Preset, presets};
 use leptos::prelude::*;
+use words::view;
 
 use super::scope::{glyph, title};
 use crate::kit::{Badge, LinkButton, Size, VisuallyHidden};
@@ -28,11 +29,11 @@ pub fn Presets(
                 view! { <Badge icon=glyph(scope)>{title(scope)}</Badge> }
             });
             let way = if current {
-                view! { <span class="text-sm text-muted">"In use"</span> }.into_any()
+                view! { <span class="text-sm text-muted">{t!(policies.example_in_use)}</span> }.into_any()
             } else {
                 let href = format!("/approval-policies/new?preset={}", preset.key);
                 let name = format!(": {}", preset.body.name);
-                view! { <LinkButton href size=Size::Small>"Use example"<VisuallyHidden>{name}</VisuallyHidden></LinkButton> }.into_any()
+                view! { <LinkButton href size=Size::Small>{t!(policies.use_example)}<VisuallyHidden>{name}</VisuallyHidden></LinkButton> }.into_any()
             };
             view! {
                 <li class="card grid content-between gap-3 p-4">

@@ -3,6 +3,7 @@
 use governance::ids::TemplateId;
 use governance::wire::policies::VersionView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Card, Glyph, Timeline, TimelineItem};
 use crate::moment::Moment;
@@ -25,12 +26,12 @@ pub fn RecentVersions(
     let items: Vec<_> = versions
         .into_iter()
         .map(|version| {
-            let number = format!("Version {}", version.version);
-            let sentence = view! { <strong>{number}</strong>" by "{version.saved_by.name} }.into_any();
+            let number = t!(policies.version, number = version.version);
+            let sentence = view! { {rich!(policies.version_by, version = <strong>{number}</strong>, name = version.saved_by.name)} }.into_any();
             view! { <TimelineItem icon=Glyph::History sentence time=moment.distance(version.saved_at) /> }
         })
         .collect();
-    let says = if all == 1 { "View version".to_owned() } else { format!("Compare all {all} versions") };
+    let says = t!(policies.view_versions, count = all);
     let footer = view! { <a class="link" href=format!("/approval-policies/{id}/versions")>{says}</a> };
-    view! { <Card title="Versions" footer=footer.into_any()><Timeline>{items}</Timeline></Card> }
+    view! { <Card title=t!(policies.versions_title) footer=footer.into_any()><Timeline>{items}</Timeline></Card> }
 }

@@ -1,6 +1,7 @@
 //! The question before an earlier version of a policy is restored.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::binding_changes::Reason;
 use super::history::Restorable;
@@ -31,18 +32,17 @@ pub fn RestoreDialog(
     });
     let closes = dialog.clone();
     view! {
-        <Dialog id=dialog title=format!("Restore version {version}?")>
+        <Dialog id=dialog title=t!(policies.restore_title, version)>
             <p>
-                "This saves a new version with the contents of version "{version}
-                ". Pending requests keep the version they started with."
+                {rich!(policies.restore_text, version)}
             </p>
             <Form action={form::action::<RestorePolicy>()}>
                 <input type="hidden" name="id" value=id.to_string() />
                 <input type="hidden" name="version" value=version.to_string() />
                 {reason}
                 <div class="dialog-footer">
-                    <Button closes=closes.clone()>"Cancel"</Button>
-                    <Button variant=Variant::Primary>{format!("Restore version {version}")}</Button>
+                    <Button closes=closes.clone()>{t!(policies.cancel)}</Button>
+                    <Button variant=Variant::Primary>{t!(policies.restore_submit, version)}</Button>
                 </div>
             </Form>
         </Dialog>

@@ -21,10 +21,10 @@ pub fn glyph(scope: Scope) -> Glyph {
 /// The level's word with a capital letter.
 pub fn title(scope: Scope) -> &'static str {
     match scope {
-        Scope::Organization => "Organization",
-        Scope::Project => "Project",
-        Scope::Cluster => "Cluster",
-        Scope::Environment => "Environment",
+        Scope::Organization => t!(policies.level_organization),
+        Scope::Project => t!(policies.level_project),
+        Scope::Cluster => t!(policies.level_cluster),
+        Scope::Environment => t!(policies.level_environment),
     }
 }
 

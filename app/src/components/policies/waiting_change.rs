@@ -3,6 +3,7 @@
 use governance::request::StateName;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Notice, Tone};
 
@@ -13,15 +14,15 @@ pub fn WaitingChange(
     request: RequestView,
 ) -> impl IntoView {
     let (tone, title, says) = match request.state {
-        StateName::Pending => (Tone::Info, "This change waits for approval", "It takes effect once it's approved: "),
-        StateName::Succeeded => (Tone::Ok, "This change took effect", "Approved: "),
-        _ => (Tone::Warn, "This change didn't take effect", "View "),
+        StateName::Pending => (Tone::Info, t!(bindings.change_pending_title), t!(bindings.change_pending_text)),
+        StateName::Succeeded => (Tone::Ok, t!(bindings.change_done_title), t!(bindings.change_done_text)),
+        _ => (Tone::Warn, t!(bindings.change_failed_title), t!(bindings.change_failed_text)),
     };
     let href = format!("/approvals/{}", request.id);
     view! {
         <Notice tone title live=true>
             {says}
-            <a class="link" href=href>{format!("request #{} for {}", request.number, request.target.name)}</a>
+            <a class="link" href=href>{t!(bindings.change_link, number = request.number, target = request.target.name)}</a>
             "."
         </Notice>
     }

@@ -3,6 +3,7 @@
 use governance::wire::Ref;
 use governance::wire::replays::{ReplayGroup, ReplayView, ReplayedRequest};
 use leptos::prelude::*;
+use words::view;
 
 use super::summary::{ReplaySummary, glyph};
 use crate::kit::{Card, Cell, Column, Icon, Row, Stat, Table};
@@ -12,16 +13,16 @@ use crate::moment::Moment;
 #[component]
 pub fn ReplayReport(replay: ReplayView, moment: Moment) -> impl IntoView {
     let stats = [
-        ("Requests", replay.requests),
-        ("Needed approval", replay.gated_then),
-        ("Would need approval", replay.gated_now),
+        (t!(replay.requests), replay.requests),
+        (t!(replay.needed_approval), replay.gated_then),
+        (t!(replay.would_need_approval), replay.gated_now),
     ];
     let stats = stats.into_iter().map(|(label, value)| view! { <Stat label value=value.to_string() /> });
     let stats = stats.collect_view();
     let groups = replay.differences.clone().into_iter().map(|group| self::group(group, moment)).collect_view();
     view! {
         <div class="stack">
-            <Card title="Summary">
+            <Card title=t!(replay.summary_title)>
                 <div class="grid gap-4">
                     <div class="figures">{stats}</div>
                     <ReplaySummary replay />
@@ -36,12 +37,14 @@ fn group(group: ReplayGroup, moment: Moment) -> impl IntoView {
     let title = format!("{} ({})", group.difference.title(), group.count);
     let rest = group.count.saturating_sub(group.requests.len() as u64);
     let more = (rest > 0).then(|| {
-        view! { <p class="px-4 py-3 text-sm text-muted">{format!("and {rest} more, opened earlier")}</p> }
+        view! { <p class="px-4 py-3 text-sm text-muted">{t!(replay.more_requests, count = rest)}</p> }
     });
     let changes =
         group.requests.iter().any(|request| request.quorum || !request.gained.is_empty() || !request.lost.is_empty());
-    let columns =
-        ["Request", "Requester", "Opened"].into_iter().chain(changes.then_some("Approvers")).map(Column::text);
+    let columns = [t!(replay.request_column), t!(replay.requester_column), t!(replay.opened_column)]
+        .into_iter()
+        .chain(changes.then_some(t!(replay.approvers_column)))
+        .map(Column::text);
     let (caption, mark) = (group.difference.title(), glyph(group.difference));
     let columns = columns.collect();
     let rows = group.requests.into_iter().map(|request| row(request, changes, moment)).collect_view();
@@ -58,13 +61,13 @@ fn row(request: ReplayedRequest, changes: bool, moment: Moment) -> impl IntoView
     let headline = format!("#{} {} {}", request.number, request.verb, request.target);
     let approvers = changes.then(|| {
         let says = change(&request);
-        view! { <Cell label="Approvers">{says}</Cell> }
+        view! { <Cell label=t!(replay.approvers_column)>{says}</Cell> }
     });
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/approvals/{}", request.id)>{headline}</a></Cell>
-            <Cell label="Requester">{request.requester.name}</Cell>
-            <Cell label="Opened">{moment.distance(request.created_at)}</Cell>
+            <Cell label=t!(replay.requester_column)>{request.requester.name}</Cell>
+            <Cell label=t!(replay.opened_column)>{moment.distance(request.created_at)}</Cell>
             {approvers}
         </Row>
     }
@@ -77,13 +80,13 @@ const NAMED: usize = 5;
 fn change(request: &ReplayedRequest) -> String {
     let mut says = Vec::new();
     if !request.gained.is_empty() {
-        says.push(format!("Also {}", names(&request.gained)));
+        says.push(t!(replay.approvers_gained, names = names(&request.gained)));
     }
     if !request.lost.is_empty() {
-        says.push(format!("Without {}", names(&request.lost)));
+        says.push(t!(replay.approvers_lost, names = names(&request.lost)));
     }
     if request.quorum {
-        says.push("Different approvals".to_owned());
+        says.push(t!(replay.different_approvals).to_owned());
     }
     says.join(". ")
 }
@@ -92,6 +95,6 @@ fn names(people: &[Ref]) -> String {
     let named: Vec<&str> = people.iter().take(NAMED).map(|member| member.name.as_str()).collect();
     match people.len() - named.len() {
         0 => named.join(", "),
-        rest => format!("{} and {rest} others", named.join(", ")),
+        rest => t!(replay.names_and_others, names = named.join(", "), count = rest),
     }
 }

@@ -5,6 +5,7 @@ use governance::replay::Difference;
 use governance::time::length_in_words;
 use governance::wire::replays::{ReplayView, WaitingView};
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Glyph, Icon};
 
@@ -21,7 +22,7 @@ pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
         }
     });
     let differences = if replay.differences.is_empty() {
-        view! { <p>"This wouldn't have changed any request."</p> }.into_any()
+        view! { <p>{t!(replay.no_difference)}</p> }.into_any()
     } else {
         view! { <ul class="requirements">{lines.collect_view()}</ul> }.into_any()
     };
@@ -49,56 +50,41 @@ pub(super) fn glyph(difference: Difference) -> Glyph {
 
 fn head(replay: &ReplayView) -> String {
     let places = match replay.places.as_slice() {
-        [] => "Not in use, so no request would have needed approval".to_owned(),
-        [one] => format!("At {one}, approval would have been required for {}", replay.gated_now),
-        [one, two] => format!("At {one} and {two}, approval would have been required for {}", replay.gated_now),
-        many => format!(
-            "At {} and {} other places, approval would have been required for {}",
-            many[0],
-            many.len() - 1,
-            replay.gated_now
-        ),
+        [] => t!(replay.places_none).to_owned(),
+        [one] => t!(replay.places_one, place = one, count = replay.gated_now),
+        [one, two] => t!(replay.places_two, first = one, second = two, count = replay.gated_now),
+        many => t!(replay.places_many, first = many[0], others = many.len() - 1, count = replay.gated_now),
     };
-    let requests = if replay.requests == 1 { "1 request".to_owned() } else { format!("{} requests", replay.requests) };
-    let days = if replay.days == 1 { "day".to_owned() } else { format!("{} days", replay.days) };
-    format!("{places} of the {requests} from the last {days}.")
+    let requests = t!(replay.request_count, count = replay.requests);
+    let days = t!(replay.day_count, count = replay.days);
+    t!(replay.summary, places, requests, days)
 }
 
 /// What newly gated requests would have cost in waiting.
 fn wait(newly: u64, waiting: Option<WaitingView>) -> String {
     let Some(waiting) = waiting else {
-        return "There's no estimate of waiting time, because no request that needed approval was decided in this time."
-            .to_owned();
+        return t!(replay.no_estimate).to_owned();
     };
     let told = |seconds: i64| length_in_words(TimeDelta::seconds(seconds));
-    format!(
-        "Based on the last {} decisions (median {}, nine of ten within {}), {} would have waited {} in total at the \
-         median, and {} at the slower pace.",
-        waiting.decisions,
-        told(waiting.median_seconds),
-        told(waiting.p90_seconds),
-        if newly == 1 { "this request".to_owned() } else { format!("these {newly} requests") },
-        told(waiting.total_median_seconds),
-        told(waiting.total_p90_seconds),
+    t!(
+        replay.estimate,
+        decisions = waiting.decisions,
+        median = told(waiting.median_seconds),
+        slow = told(waiting.p90_seconds),
+        requests = t!(replay.estimate_requests, count = newly),
+        total_median = told(waiting.total_median_seconds),
+        total_slow = told(waiting.total_p90_seconds)
     )
 }
 
 /// What the figures rest on.
 fn caveat(replay: &ReplayView) -> String {
-    let mut says = "Based on today's people, teams and resources.".to_owned();
+    let mut says = vec![t!(replay.caveat).to_owned()];
     if replay.gone > 0 {
-        says.push_str(&format!(
-            " {} left out, because the target no longer exists.",
-            counted(replay.gone, "request is", "requests are")
-        ));
+        says.push(t!(replay.caveat_gone, count = replay.gone));
     }
     if replay.observed > 0 {
-        let observed = counted(replay.observed as u64, "binding in test mode is", "bindings in test mode are");
-        says.push_str(&format!(" {observed} not counted."));
+        says.push(t!(replay.caveat_test_mode, count = replay.observed));
     }
-    says
-}
-
-fn counted(count: u64, one: &str, many: &str) -> String {
-    format!("{count} {}", if count == 1 { one } else { many })
+    says.join(" ")
 }

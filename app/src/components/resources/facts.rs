@@ -1,6 +1,7 @@
 //! What a resource is, and what belongs to it.
 
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Card, Chip, Fact, Facts, Glyph};
 
@@ -28,16 +29,16 @@ pub fn ResourceFacts(
         .into_iter()
         .map(|(term, sights)| {
             let chips: Vec<_> = sights.into_iter().map(chip).collect();
-            let none = chips.is_empty().then_some("None");
+            let none = chips.is_empty().then_some(t!(resources.none));
             view! { <Fact term><div class="chips">{chips}{none}</div></Fact> }
         })
         .collect();
-    let footer = view! { <a class="link" href=settings>"Settings"</a> };
-    view! { <Card title="About" footer=footer.into_any()><Facts stacked=true>{plain}{related}</Facts></Card> }
+    let footer = view! { <a class="link" href=settings>{t!(resources.settings)}</a> };
+    view! { <Card title=t!(resources.about_title) footer=footer.into_any()><Facts stacked=true>{plain}{related}</Facts></Card> }
 }
 
 fn chip(sight: Sight) -> impl IntoView {
-    let frozen = sight.frozen.then_some(" · frozen");
+    let frozen = sight.frozen.then_some(t!(resources.chip_frozen));
     let icon = if sight.frozen { Glyph::Snowflake } else { sight.glyph };
     view! { <Chip icon href=sight.href>{sight.name} {frozen}</Chip> }
 }

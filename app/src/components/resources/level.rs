@@ -4,6 +4,7 @@ use governance::Scope;
 use governance::policy::protects::every_action_but;
 use governance::wire::policies::{BindingView, PolicyView};
 use leptos::prelude::*;
+use words::view;
 
 use crate::actions;
 use crate::components::policies::in_words::action_title;
@@ -35,9 +36,9 @@ pub fn LevelCard(
     let Level { scope, name, href, bound } = level;
     let heading =
         if scope == Scope::Organization { title(scope).to_owned() } else { format!("{} {name}", title(scope)) };
-    let way = href.map(|href| view! { <a class="link text-sm" href=href>{format!("See the {scope}")}</a> });
+    let way = href.map(|href| view! { <a class="link text-sm" href=href>{t!(resources.see_level, scope)}</a> });
     let content = if bound.is_empty() {
-        view! { <p class="px-4 py-3 text-muted">"No policies apply here."</p> }.into_any()
+        view! { <p class="px-4 py-3 text-muted">{t!(resources.no_policies)}</p> }.into_any()
     } else {
         bound.into_iter().map(|(binding, policy)| bound_policy(binding, policy, next.clone())).collect_view().into_any()
     };
@@ -64,7 +65,7 @@ fn bound_policy(binding: BindingView, policy: PolicyView, next: Option<String>) 
                 <ModeBadge mode />
             </div>
             <p>{capital(&policy.quorum_says)}</p>
-            <p class="policy-why">{format!("Protects {protects}. Applies {}. Can approve: {}.", policy.conditions_say, policy.approvers_say)}</p>
+            <p class="policy-why">{t!(resources.policy_summary, protects, conditions = policy.conditions_say, approvers = policy.approvers_say)}</p>
             <InfeasibleLine reasons=policy.infeasible in_vain=policy.in_vain />
             {next.map(|next| view! { <div><BindingChanges binding next /></div> })}
         </div>

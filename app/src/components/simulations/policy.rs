@@ -4,6 +4,7 @@ use governance::policy::{Mode, Scope};
 use governance::wire::requests::BindingRef;
 use governance::wire::simulations::{EligibleMember, SimulatedPolicy, SimulatedStanding};
 use leptos::prelude::*;
+use words::view;
 
 use super::tree::{Reasons, Tree};
 use crate::components::policies::scope::capital;
@@ -16,17 +17,21 @@ const NAMED: usize = 8;
 #[component]
 pub(super) fn Applying(policy: SimulatedPolicy, standing: SimulatedStanding) -> impl IntoView {
     let badge = match (standing.mode, standing.satisfied) {
-        (Mode::Observe, _) => view! { <Badge icon=Glyph::Eye>"Test mode"</Badge> }.into_any(),
-        (Mode::Enforce, true) => view! { <Badge tone=Tone::Ok icon=Glyph::Check>"Satisfied"</Badge> }.into_any(),
-        (Mode::Enforce, false) => view! { <Badge tone=Tone::Accent icon=Glyph::Clock>"Waits"</Badge> }.into_any(),
+        (Mode::Observe, _) => view! { <Badge icon=Glyph::Eye>{t!(simulator.test_mode)}</Badge> }.into_any(),
+        (Mode::Enforce, true) => {
+            view! { <Badge tone=Tone::Ok icon=Glyph::Check>{t!(simulator.satisfied)}</Badge> }.into_any()
+        }
+        (Mode::Enforce, false) => {
+            view! { <Badge tone=Tone::Accent icon=Glyph::Clock>{t!(simulator.waits)}</Badge> }.into_any()
+        }
     };
     let missing = standing.missing.first().map(|missing| match standing.mode {
-        Mode::Enforce => format!("Needs {missing}."),
-        Mode::Observe => format!("In test mode. Otherwise, it would need {missing}."),
+        Mode::Enforce => t!(simulator.needs, approvals = missing),
+        Mode::Observe => t!(simulator.would_need, approvals = missing),
     });
     let infeasible = standing.infeasible.into_iter().map(|reason| {
         view! {
-            <Notice tone=Tone::Warn title="Not enough people can approve this"><p>{capital(&reason)} "."</p></Notice>
+            <Notice tone=Tone::Warn title=t!(simulator.infeasible_title)><p>{capital(&reason)} "."</p></Notice>
         }
     });
     view! {
@@ -34,7 +39,7 @@ pub(super) fn Applying(policy: SimulatedPolicy, standing: SimulatedStanding) -> 
             <div class="policy-head">
                 <div>
                     <a class="policy-name link-quiet" href=format!("/approval-policies/{}", policy.id)>{policy.name}</a>
-                    <span class="policy-why">{format!(" v{}", policy.version)}</span>
+                    <span class="policy-why">{t!(simulator.policy_version, version = policy.version)}</span>
                 </div>
                 {badge}
             </div>
@@ -51,22 +56,22 @@ pub(super) fn Applying(policy: SimulatedPolicy, standing: SimulatedStanding) -> 
 /// "Bound to environment api / production."
 fn bound(bindings: &[BindingRef]) -> String {
     let place = |binding: &BindingRef| match binding.level {
-        Scope::Organization => "the organization".to_owned(),
+        Scope::Organization => t!(simulator.the_organization).to_owned(),
         level => format!("{level} {}", binding.name),
     };
-    format!("Bound to {}.", bindings.iter().map(place).collect::<Vec<_>>().join(" and "))
+    t!(simulator.bound_to, places = bindings.iter().map(place).collect::<Vec<_>>().join(t!(simulator.bound_and)))
 }
 
 /// Who may approve, and why each may.
 #[component]
 fn People(people: Vec<EligibleMember>) -> impl IntoView {
     if people.is_empty() {
-        return view! { <p class="text-sm">"No one can approve."</p> }.into_any();
+        return view! { <p class="text-sm">{t!(simulator.no_one_can_approve)}</p> }.into_any();
     }
     let names: Vec<&str> = people.iter().take(NAMED).map(|member| member.name.as_str()).collect();
     let summary = match people.len() - names.len() {
-        0 => format!("Can approve: {}", names.join(", ")),
-        rest => format!("Can approve: {} and {rest} others", names.join(", ")),
+        0 => t!(simulator.can_approve, names = names.join(", ")),
+        rest => t!(simulator.can_approve_and_others, names = names.join(", "), count = rest),
     };
     let lines = people.into_iter().map(|member| {
         view! { <li>{member.name} <span class="text-muted">" · " {member.ground}</span></li> }
@@ -83,11 +88,11 @@ pub(super) fn NotApplying(policy: SimulatedPolicy) -> impl IntoView {
             <div class="policy-head">
                 <div>
                     <a class="policy-name link-quiet" href=format!("/approval-policies/{}", policy.id)>{policy.name}</a>
-                    <span class="policy-why">{format!(" v{}", policy.version)}</span>
+                    <span class="policy-why">{t!(simulator.policy_version, version = policy.version)}</span>
                 </div>
             </div>
             {reason.map(|reason| view! { <p class="policy-why">{capital(&reason)} "."</p> })}
-            <Disclosure summary="Each condition" class="disclosure-small"><Reasons because=policy.why.because /></Disclosure>
+            <Disclosure summary=t!(simulator.each_condition) class="disclosure-small"><Reasons because=policy.why.because /></Disclosure>
         </div>
     }
 }

@@ -4,6 +4,7 @@ use governance::gate::Gate;
 use governance::request::{StateName, Verdict};
 use governance::wire::simulations::{ReceivedReview, SimulatedPolicy, SimulationView};
 use leptos::prelude::*;
+use words::view;
 
 use super::policy::{Applying, NotApplying};
 use crate::components::policies::scope::capital;
@@ -21,25 +22,24 @@ pub fn SimulationResult(simulation: SimulationView, moment: Moment) -> impl Into
         _ => Tone::Info,
     };
     let lacks = simulation.lacks.map(|permission| {
-        let title = format!("{} can't request this", simulation.actor.name);
+        let title = t!(simulator.not_permitted_title, name = simulation.actor.name);
         view! {
             <Notice tone=Tone::Warn title>
-                <p>{format!("They need the permission {} and an active account. The result below assumes they have \
-                             both.", permission.key())}</p>
+                <p>{t!(simulator.not_permitted_text, permission = permission.key())}</p>
             </Notice>
         }
     });
-    let asked = format!(
-        "{} requests {} on {}, {}.",
-        simulation.actor.name,
-        simulation.action_name,
-        simulation.target.name,
-        absolute(&moment.local(simulation.at)),
+    let asked = t!(
+        simulator.request,
+        requester = simulation.actor.name,
+        action = simulation.action_name,
+        target = simulation.target.name,
+        time = absolute(&moment.local(simulation.at))
     );
     let (applying, others): (Vec<_>, Vec<_>) = simulation.policies.into_iter().partition(|policy| policy.matched);
     let finish = simulation.finish.map(|finish| view! { <FinishLine finish /> });
     view! {
-        <section class="stack" aria-label="Result">
+        <section class="stack" aria-label=t!(simulator.result_label)>
             <Notice tone title={format!("{}.", capital(&simulation.says))}>
                 <p>{asked}</p>
                 {finish}
@@ -57,24 +57,27 @@ fn matched(policies: Vec<SimulatedPolicy>) -> impl IntoView {
         let standing = policy.standing.take()?;
         Some(view! { <Applying policy standing /> })
     });
-    view! { <Card title="Policies that apply" flush=true>{each.collect_view()}</Card> }
+    view! { <Card title=t!(simulator.applying_title) flush=true>{each.collect_view()}</Card> }
 }
 
 fn unmatched(policies: Vec<SimulatedPolicy>) -> impl IntoView {
     let each = policies.into_iter().map(|policy| view! { <NotApplying policy /> });
-    view! { <Card title="Policies that don't apply" flush=true>{each.collect_view()}</Card> }
+    view! { <Card title=t!(simulator.not_applying_title) flush=true>{each.collect_view()}</Card> }
 }
 
 fn reviews(reviews: Vec<ReceivedReview>) -> impl IntoView {
     let lines = reviews.into_iter().map(|review| {
-        let (approves, approve, glyph) = match review.verdict {
-            Verdict::Approve => ("approves", "approve", Glyph::Check),
-            Verdict::Reject => ("rejects", "reject", Glyph::X),
+        let (class, word) = if review.says.is_some() {
+            ("icon-sm text-danger", t!(simulator.icon_refused))
+        } else {
+            ("icon-sm text-ok", t!(simulator.icon_recorded))
         };
         let name = review.by.name;
-        let (mark, class, word, says) = match review.says {
-            None => (glyph, "icon-sm text-ok", "Recorded: ", format!("{name} {approves}")),
-            Some(says) => (Glyph::Ban, "icon-sm text-danger", "Refused: ", format!("{name} can't {approve}: {says}")),
+        let (mark, says) = match (review.verdict, review.says) {
+            (Verdict::Approve, None) => (Glyph::Check, t!(simulator.approves, name)),
+            (Verdict::Reject, None) => (Glyph::X, t!(simulator.rejects, name)),
+            (Verdict::Approve, Some(reason)) => (Glyph::Ban, t!(simulator.cannot_approve, name, reason)),
+            (Verdict::Reject, Some(reason)) => (Glyph::Ban, t!(simulator.cannot_reject, name, reason)),
         };
         view! {
             <li class="requirement">
@@ -83,5 +86,5 @@ fn reviews(reviews: Vec<ReceivedReview>) -> impl IntoView {
             </li>
         }
     });
-    view! { <Card title="Reviews"><ul class="requirements">{lines.collect_view()}</ul></Card> }
+    view! { <Card title=t!(simulator.received_title)><ul class="requirements">{lines.collect_view()}</ul></Card> }
 }

@@ -36,9 +36,9 @@ pub(super) fn Reasons(because: Vec<Finding>) -> impl IntoView {
 
 fn line(holds: bool, says: String) -> impl IntoView {
     let (glyph, class, word) = if holds {
-        (Glyph::CircleCheck, "icon-sm text-ok", "Yes: ")
+        (Glyph::CircleCheck, "icon-sm text-ok", t!(simulator.icon_yes))
     } else {
-        (Glyph::CircleX, "icon-sm text-muted", "No: ")
+        (Glyph::CircleX, "icon-sm text-muted", t!(simulator.icon_no))
     };
     view! {
         <Icon glyph class />

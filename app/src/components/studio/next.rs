@@ -2,6 +2,7 @@
 
 use governance::preview::When;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Disclosure, Glyph, Icon};
 
@@ -22,14 +23,14 @@ pub(super) fn NextDays(when: When) -> impl IntoView {
         view! { <li><span>{span}</span>" "<span class="text-muted">{lasts}</span></li> }
     };
     let spans = if when.week.is_whole() {
-        view! { <p>"All the time."</p> }.into_any()
+        view! { <p>{t!(preview.always)}</p> }.into_any()
     } else if when.spans.is_empty() {
-        view! { <p>"Not once in the next 7 days."</p> }.into_any()
+        view! { <p>{t!(preview.never)}</p> }.into_any()
     } else {
         let mut spans = when.spans;
         let rest = spans.split_off(spans.len().min(OPEN));
         let more = (!rest.is_empty()).then(|| {
-            let summary = format!("{} more", rest.len());
+            let summary = t!(preview.more_times, count = rest.len());
             view! { <Disclosure summary><ul class="spans">{rest.into_iter().map(line).collect_view()}</ul></Disclosure> }
         });
         view! { <ul class="spans">{spans.into_iter().map(line).collect_view()}</ul> {more} }.into_any()

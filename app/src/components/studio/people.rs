@@ -3,6 +3,7 @@
 use governance::letters::capital;
 use governance::preview::{Approving, Preview};
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::{Disclosure, Glyph, Icon, Notice, Tone};
 
@@ -23,35 +24,37 @@ pub(super) fn Satisfiable(
         // Not even one request could be approved, so nothing is said of how it could be.
         let lines: Vec<_> = in_vain.into_iter().map(|line| view! { <li>{line}"."</li> }).collect();
         return view! {
-            <Notice tone=Tone::Warn title="No one can approve this yet">
+            <Notice tone=Tone::Warn title=t!(preview.no_one_yet_title)>
                 <ul>{lines}</ul>
-                <p>"You can save it now. Then invite more people who can approve."</p>
+                <p>{t!(preview.no_one_yet_text)}</p>
             </Notice>
         }
         .into_any();
     }
     if infeasible.is_empty() {
-        let by = smallest.map(|says| view! { <span class="text-muted">" Enough approvals: "{says}"."</span> });
+        let by = smallest
+            .map(|says| view! { <span class="text-muted">{rich!(preview.enough_approvals, approvers = says)}</span> });
         let but = (!in_vain.is_empty()).then(|| {
             let lines: Vec<_> = in_vain.into_iter().map(|line| view! { <li>{line}"."</li> }).collect();
-            view! { <Notice tone=Tone::Warn title="Some requests can't be approved"><ul>{lines}</ul></Notice> }
+            view! { <Notice tone=Tone::Warn title=t!(preview.partly_infeasible_title)><ul>{lines}</ul></Notice> }
         });
         return view! {
             <div class="grid gap-2">
                 <p class="flex gap-1.5 text-sm">
                     <Icon glyph=Glyph::CircleCheck class="icon mt-0.5 text-ok" />
-                    <span>"People can approve this."{by}</span>
+                    <span>{t!(preview.feasible)}{by}</span>
                 </p>
                 {but}
             </div>
         }
         .into_any();
     }
-    let reasons: Vec<_> = infeasible.into_iter().map(|reason| view! { <li>"It "{reason}"."</li> }).collect();
+    let reasons: Vec<_> =
+        infeasible.into_iter().map(|reason| view! { <li>{rich!(preview.infeasible_reason, reason)}</li> }).collect();
     view! {
-        <Notice tone=Tone::Warn title="Not enough people can approve this">
+        <Notice tone=Tone::Warn title=t!(preview.infeasible_title)>
             <ul>{reasons}</ul>
-            <p>"Requests would wait until they expire. You can still save this policy."</p>
+            <p>{t!(preview.infeasible_text)}</p>
         </Notice>
     }
     .into_any()
@@ -61,7 +64,7 @@ pub(super) fn Satisfiable(
 #[component]
 pub(super) fn WhoCanApprove(preview: Preview) -> impl IntoView {
     if preview.approvers.is_empty() {
-        return view! { <p>"No one."</p> }.into_any();
+        return view! { <p>{t!(preview.no_one)}</p> }.into_any();
     }
     let groups: Vec<_> = preview.approvers.into_iter().map(group).collect();
     view! { <ul class="grid gap-3">{groups}</ul> }.into_any()
@@ -71,10 +74,10 @@ fn group(group: Approving) -> impl IntoView {
     let Approving { ground, mut names } = group;
     let rest = names.split_off(names.len().min(OPEN));
     let more = (!rest.is_empty()).then(|| {
-        let summary = format!("and {} more", rest.len());
+        let summary = t!(preview.more_people, count = rest.len());
         let unnamed = rest.len().saturating_sub(MOST);
         let shown = rest.into_iter().take(MOST).collect::<Vec<_>>().join(", ");
-        let unnamed = (unnamed > 0).then(|| format!(" and {unnamed} more"));
+        let unnamed = (unnamed > 0).then(|| t!(preview.more_unnamed, count = unnamed));
         view! { <Disclosure summary><p class="text-sm">{shown}{unnamed}</p></Disclosure> }
     });
     view! {

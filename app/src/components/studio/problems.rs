@@ -2,6 +2,7 @@
 
 use governance::FieldErrors;
 use leptos::prelude::*;
+use words::view;
 
 use super::{in_labels, label};
 
@@ -19,7 +20,7 @@ pub(super) fn Problems(problems: FieldErrors) -> impl IntoView {
             .collect();
         view! {
             <div class="grid gap-1 text-sm">
-                <p class="font-medium">"Needed to save"</p>
+                <p class="font-medium">{t!(preview.needed_to_save)}</p>
                 <ul class="grid gap-0.5 text-muted">{lines}</ul>
             </div>
         }

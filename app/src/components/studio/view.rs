@@ -2,6 +2,7 @@
 
 use governance::preview::{Draft, Preview};
 use leptos::prelude::*;
+use words::view;
 
 use super::next::NextDays;
 use super::people::{Satisfiable, WhoCanApprove};
@@ -27,7 +28,7 @@ pub fn StudioView(
     let sentence = Memo::new(move |_| {
         draft.with(|draft| match &draft.preview {
             Some(preview) => preview.sentence.clone(),
-            None => "Complete the form to see a summary.".to_owned(),
+            None => t!(preview.incomplete).to_owned(),
         })
     });
     let problems = Memo::new(move |_| draft.with(|draft| draft.problems.clone()));
@@ -44,20 +45,13 @@ pub fn StudioView(
         })
     });
     let when = Memo::new(move |_| draft.with(|draft| draft.preview.as_ref().map(|preview| preview.when.clone())));
-    let zone = move || when.get().map(|when| format!("In {}.", when.zone));
+    let zone = move || when.get().map(|when| t!(preview.in_zone, zone = when.zone));
     let count = move || {
-        draft.with(|draft| {
-            draft.preview.as_ref().map(|preview| match preview.count() {
-                1 => "1 person, based on today's teams and roles.".to_owned(),
-                many => format!("{many} people, based on today's teams and roles."),
-            })
-        })
+        draft.with(|draft| draft.preview.as_ref().map(|preview| t!(preview.approver_count, count = preview.count())))
     };
-    let note = move || {
-        stale.get().then(|| view! { <p class="text-sm text-muted">"This preview shows your last valid changes."</p> })
-    };
+    let note = move || stale.get().then(|| view! { <p class="text-sm text-muted">{t!(preview.outdated)}</p> });
     view! {
-        <Card title="Summary" actions=button.into_any()>
+        <Card title=t!(preview.summary_title) actions=button.into_any()>
             <div class="grid gap-3">
                 <p class="sentence" aria-live="polite">{sentence}</p>
                 <div aria-live="polite">
@@ -67,16 +61,16 @@ pub fn StudioView(
                 {note}
             </div>
         </Card>
-        <Card title="When it applies">
+        <Card title=t!(preview.when_title)>
             <div class="grid gap-3">
                 <p class="text-sm text-muted">{zone}</p>
                 {move || when.get().map(|when| view! { <WeekPicture when /> })}
             </div>
         </Card>
-        <Card title="The next 7 days">
+        <Card title=t!(preview.next_title)>
             {move || when.get().map(|when| view! { <NextDays when /> })}
         </Card>
-        <Card title="Who can approve">
+        <Card title=t!(preview.approvers_title)>
             <div class="grid gap-3">
                 <p class="text-sm text-muted">{count}</p>
                 {part(|preview| view! { <WhoCanApprove preview /> }.into_any())}

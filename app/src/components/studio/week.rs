@@ -34,8 +34,8 @@ pub(super) fn WeekPicture(when: When) -> impl IntoView {
         .collect();
     let legend = when.other.map(|other| {
         let (swatch, text) = match when.time_match {
-            TimeMatch::All => ("", "Outlined: would also apply there if either days or hours were enough."),
-            TimeMatch::Any => ("on", "Outlined: would apply only there if both days and hours had to match."),
+            TimeMatch::All => ("", t!(preview.outlined_if_either)),
+            TimeMatch::Any => ("on", t!(preview.outlined_if_both)),
         };
         view! { <p class="week-legend"><i class=swatch aria-hidden="true"></i><span>{text}<VisuallyHidden>{format!(" {}.", other.says())}</VisuallyHidden></span></p> }
     });

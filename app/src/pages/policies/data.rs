@@ -90,18 +90,20 @@ impl Studio {
 pub(super) async fn places(system: &System, caller: &Caller, production: &[String]) -> Result<Vec<Choice>, Refused> {
     let choice = |place: AppliesTo, label: String| Choice::new(place.value(), label);
     let mut places = vec![
-        choice(AppliesTo::Named(production.to_vec()), "all production environments, including new ones".to_owned()),
-        choice(AppliesTo::Organization, "the whole organization".to_owned()),
+        choice(AppliesTo::Named(production.to_vec()), t!(editor.place_production).to_owned()),
+        choice(AppliesTo::Organization, t!(editor.place_organization).to_owned()),
     ];
     for project in directory::projects::list(system, caller).await? {
-        places.push(choice(AppliesTo::Project(project.id.to_string()), project.slug).group("One project"));
+        places.push(choice(AppliesTo::Project(project.id.to_string()), project.slug).group(t!(editor.place_project)));
     }
     for environment in directory::environments::list(system, caller).await? {
         let label = format!("{} / {}", environment.project.name, environment.name);
-        places.push(choice(AppliesTo::Environment(environment.id.to_string()), label).group("One environment"));
+        places.push(
+            choice(AppliesTo::Environment(environment.id.to_string()), label).group(t!(editor.place_environment)),
+        );
     }
     for cluster in directory::clusters::list(system, caller).await? {
-        places.push(choice(AppliesTo::Cluster(cluster.id.to_string()), cluster.slug).group("One cluster"));
+        places.push(choice(AppliesTo::Cluster(cluster.id.to_string()), cluster.slug).group(t!(editor.place_cluster)));
     }
     Ok(places)
 }

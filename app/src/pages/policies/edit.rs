@@ -6,6 +6,7 @@ use governance::wire::policies::{BindingView, PolicyView};
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use super::{data, trail_through};
 use crate::components::policies::editor::{Edited, Editor, Options, Start};
@@ -28,7 +29,7 @@ pub fn EditPolicyPage() -> impl IntoView {
             let system = system()?;
             let policy = service::policies::show(&system, &viewer.caller, id).await?;
             if policy.archived {
-                return Err(Refused::new(409, "This policy is archived, so you can't change it."));
+                return Err(Refused::new(409, t!(editor.archived)));
             }
             let form = returned();
             let replay = data::replay(Some(id), &form).await;
@@ -63,22 +64,17 @@ fn body(
     let overtaken = form.overtaken().then(|| {
         let href = format!("/approval-policies/{id}/versions");
         view! {
-            <Notice tone=Tone::Warn title="Not saved. Someone else changed this policy" live=true>
-                "What you typed is still here. "
-                <a class="link" href=href>{format!("See what changed in version {}", policy.version)}</a>
-                " before you save your version after theirs."
+            <Notice tone=Tone::Warn title=t!(editor.conflict_title) live=true>
+                {rich!(editor.conflict_text, link = <a class="link" href=href>{t!(editor.conflict_link, version = policy.version)}</a>)}
             </Notice>
         }
     });
     view! {
-        <Title text=format!("Edit {}", policy.body.name) />
+        <Title text=t!(editor.edit_title, name = policy.body.name) />
         <div class="page">
             <PageHeader
-                title=format!("Edit {}", policy.body.name)
-                description=format!(
-                    "Saving creates version {}. Pending requests keep the version they started with.",
-                    policy.version + 1,
-                )
+                title=t!(editor.edit_title, name = policy.body.name)
+                description=t!(editor.edit_description, version = policy.version + 1)
                 breadcrumb=trail_through(&policy.body.name, id)
             />
             {overtaken}
@@ -92,7 +88,7 @@ fn body(
                 bound
                 comparison
                 action={form::action::<SavePolicy>()}
-                submit="Save new version"
+                submit=t!(editor.save)
                 back=format!("/approval-policies/{id}")
             />
         </div>

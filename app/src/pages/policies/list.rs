@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::Seek;
 use service::policies::PendingChange;
+use words::view;
 
 use crate::components::policies::{FindingsSummary, PolicyList, Presets};
 use crate::components::settings::SameNames;
@@ -48,16 +49,16 @@ fn body(
     let summary = findings.clone();
     let manages = viewer.may(Permission::PoliciesManage);
     let simulate = (manages || viewer.may(Permission::RequestsOpen)).then(|| {
-        view! { <LinkButton href="/simulator" icon=Glyph::Play>"Simulate"</LinkButton> }
+        view! { <LinkButton href="/simulator" icon=Glyph::Play>{t!(policies.simulate)}</LinkButton> }
     });
     let create = manages.then(|| {
         view! {
-            <LinkButton href="/approval-policies/new" variant=Variant::Primary icon=Glyph::Plus>"Create Policy"</LinkButton>
+            <LinkButton href="/approval-policies/new" variant=Variant::Primary icon=Glyph::Plus>{t!(policies.create)}</LinkButton>
         }
     });
     let more = policies.next.clone().map(|next| {
         let kept = if archived { "archived=true&" } else { "" };
-        view! { <LinkButton href=format!("/approval-policies?{kept}after={next}")>"Next page"</LinkButton> }
+        view! { <LinkButton href=format!("/approval-policies?{kept}after={next}")>{t!(policies.next_page)}</LinkButton> }
     });
     let organization = viewer.caller.organization;
     let named = policies.items.iter().filter(|policy| !policy.archived);
@@ -71,8 +72,8 @@ fn body(
             <Card>
                 <EmptyState
                     icon=Glyph::Archive
-                    title="No archived policies"
-                    text="Archive a policy on its page when you no longer need it. Its versions stay here."
+                    title=t!(policies.no_archived_title)
+                    text=t!(policies.no_archived_text)
                 />
             </Card>
         }
@@ -80,20 +81,20 @@ fn body(
         (true, false) => empty(manages).into_any(),
     };
     let tabs = vec![
-        Tab::new("Active", "/approval-policies", !archived),
-        Tab::new("Archived", "/approval-policies?archived=true", archived),
+        Tab::new(t!(policies.active_tab), "/approval-policies", !archived),
+        Tab::new(t!(policies.archived_tab), "/approval-policies?archived=true", archived),
     ];
     view! {
-        <Title text="Policies" />
+        <Title text=t!(policies.title) />
         <div class="page">
             <PageHeader
-                title="Policies"
-                description="Rules for who must approve changes, and where."
+                title=t!(policies.title)
+                description=t!(policies.description)
                 actions=view! { {simulate} {create} }.into_any()
             />
-            <Tabs label="Policies" tabs />
+            <Tabs label=t!(policies.title) tabs />
             <FindingsSummary findings=summary />
-            <SameNames kind="policies" things=named />
+            <SameNames kind=t!(policies.same_names_kind) things=named />
             {list}
             {more.map(|more| view! { <div class="actions">{more}</div> })}
         </div>
@@ -101,22 +102,18 @@ fn body(
 }
 
 fn empty(manages: bool) -> impl IntoView {
-    let next = if manages {
-        "Use one of these examples, or create your own policy."
-    } else {
-        "Ask an admin to create the first one."
-    };
+    let next = if manages { t!(policies.empty_use_example) } else { t!(policies.empty_ask_admin) };
     view! {
         <Card>
             <EmptyState
                 icon=Glyph::ShieldCheck
-                title="Nothing needs approval yet"
-                text=format!("Without a policy, every request is approved at once. {next}")
+                title=t!(policies.empty_title)
+                text=t!(policies.empty_text, next)
             />
         </Card>
         {manages.then(|| view! {
             <section class="section">
-                <div class="section-header"><h2>"Start from an example"</h2></div>
+                <div class="section-header"><h2>{t!(policies.examples_title)}</h2></div>
                 <Presets />
             </section>
         })}

@@ -19,10 +19,10 @@ use crate::kit::Crumb;
 
 /// The way to every page below the list.
 fn trail() -> Vec<Crumb> {
-    vec![Crumb::new("Policies", "/approval-policies")]
+    vec![Crumb::new(t!(policies.title), "/approval-policies")]
 }
 
 /// The same, through one policy.
 fn trail_through(name: &str, id: governance::ids::TemplateId) -> Vec<Crumb> {
-    vec![Crumb::new("Policies", "/approval-policies"), Crumb::new(name, format!("/approval-policies/{id}"))]
+    vec![Crumb::new(t!(policies.title), "/approval-policies"), Crumb::new(name, format!("/approval-policies/{id}"))]
 }

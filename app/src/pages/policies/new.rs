@@ -7,6 +7,7 @@ use governance::policy::presets::ways_out;
 use governance::{Permission, Scope};
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use super::{data, trail};
 use crate::components::policies::editor::Editor;
@@ -54,14 +55,14 @@ pub fn NewPolicyPage() -> impl IntoView {
             let draft = studio.draft(&form, &stored, &start);
             // Who has begun to write doesn't start anew by mistake.
             let presets = form.refused.is_none().then(|| {
-                view! { <Disclosure summary="Start from an example"><Presets chosen /></Disclosure> }
+                view! { <Disclosure summary=t!(policies.examples_title)><Presets chosen /></Disclosure> }
             });
             view! {
-                <Title text="New policy" />
+                <Title text=t!(editor.new_title) />
                 <div class="page">
                     <PageHeader
-                        title="New policy"
-                        description="Set who must approve, and where it applies."
+                        title=t!(editor.new_title)
+                        description=t!(editor.new_description)
                         breadcrumb=trail()
                     />
                     {presets}
@@ -74,7 +75,7 @@ pub fn NewPolicyPage() -> impl IntoView {
                         options
                         start
                         action={form::action::<CreatePolicy>()}
-                        submit="Create policy"
+                        submit=t!(editor.create)
                         back="/approval-policies"
                     />
                 </div>

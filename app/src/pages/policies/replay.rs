@@ -5,6 +5,7 @@ use governance::wire::policies::PolicyView;
 use governance::wire::replays::{DAYS, ReplayBody, ReplayView};
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use super::{data, trail_through};
 use crate::components::replays::ReplayReport;
@@ -55,8 +56,8 @@ fn body(replayed: Replayed) -> impl IntoView {
             <Card>
                 <EmptyState
                     icon=Glyph::Link
-                    title={if replay.observed > 0 { "Only in test mode" } else { "Not in use" }}
-                    text="A replay needs a place where the policy applies. Choose one, or include test mode."
+                    title={if replay.observed > 0 { t!(replay.only_test_mode_title) } else { t!(replay.not_in_use_title) }}
+                    text=t!(replay.not_in_use_text)
                 />
             </Card>
         }
@@ -65,7 +66,7 @@ fn body(replayed: Replayed) -> impl IntoView {
         Err(refused) => {
             let says = refused.errors.into_iter().map(|(field, says)| format!("{field} {says}."));
             view! {
-                <Notice tone=Tone::Danger live=true title="Can't replay this policy">
+                <Notice tone=Tone::Danger live=true title=t!(replay.failed_title)>
                     {says.collect::<Vec<_>>().join(" ")}
                 </Notice>
             }
@@ -73,11 +74,11 @@ fn body(replayed: Replayed) -> impl IntoView {
         }
     };
     view! {
-        <Title text=format!("Replay of {name}") />
+        <Title text=t!(replay.page_title, policy = name) />
         <div class="page">
             <PageHeader
-                title="Replay"
-                description="See how this policy would have affected recent requests."
+                title=t!(replay.title)
+                description=t!(replay.description)
                 breadcrumb=trail_through(&name, id)
             />
             {filters(policy.version, &wanted)}
@@ -87,20 +88,17 @@ fn body(replayed: Replayed) -> impl IntoView {
 }
 
 fn filters(newest: u32, wanted: &ReplayBody) -> impl IntoView + use<> {
-    let spans = [1, 7, 30, 90, 365].map(|days| {
-        let label = if days == 1 { "Last day".to_owned() } else { format!("Last {days} days") };
-        Choice::new(days.to_string(), label)
-    });
-    let versions = (1..=newest).rev().map(|number| Choice::new(number.to_string(), format!("Version {number}")));
+    let spans = [1, 7, 30, 90, 365].map(|days| Choice::new(days.to_string(), t!(replay.last_days, count = days)));
+    let versions = (1..=newest).rev().map(|number| Choice::new(number.to_string(), t!(replay.version, number)));
     let selected = |number: Option<u32>| number.map(|number| number.to_string()).unwrap_or_default();
     view! {
-        <form method="get" class="filters" aria-label="Replay options">
+        <form method="get" class="filters" aria-label=t!(replay.options_label)>
             <div class="filters-fields">
-                <Select name="version" label="Version" blank="Current version" choices=versions.collect() selected=selected(wanted.version) />
-                <Select name="days" label="Time" choices=spans.to_vec() selected=selected(wanted.days) />
-                <Checkbox name="observed" label="Include test mode" checked=wanted.observed />
+                <Select name="version" label=t!(replay.version_label) blank=t!(replay.current_version) choices=versions.collect() selected=selected(wanted.version) />
+                <Select name="days" label=t!(replay.time_label) choices=spans.to_vec() selected=selected(wanted.days) />
+                <Checkbox name="observed" label=t!(replay.include_test_mode) checked=wanted.observed />
             </div>
-            <Button icon=Glyph::RotateCcw>"Replay"</Button>
+            <Button icon=Glyph::RotateCcw>{t!(replay.submit)}</Button>
         </form>
     }
 }

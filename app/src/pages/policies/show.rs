@@ -10,6 +10,7 @@ use leptos_meta::Title;
 use service::page::Seek;
 use service::policies::PendingChange;
 use service::{Caller, System, directory};
+use words::view;
 
 use super::trail;
 use crate::components::policies::scope::{glyph, title};
@@ -88,7 +89,7 @@ async fn unbound(system: &System, caller: &Caller, policy: &PolicyView) -> Resul
             let clusters = directory::clusters::list(system, caller).await?;
             clusters.into_iter().map(|cluster| Choice::new(cluster.id.to_string(), cluster.slug)).collect()
         }
-        Ok(Scope::Organization) | Err(()) => vec![Choice::new("", "The organization")],
+        Ok(Scope::Organization) | Err(()) => vec![Choice::new("", t!(bindings.the_organization))],
     };
     let bound = |choice: &Choice| {
         policy.bindings.iter().any(|binding| {
@@ -118,7 +119,7 @@ fn body(data: PolicyPageData) -> impl IntoView {
     let level = policy.body.scope.parse().unwrap_or(Scope::Organization);
     let badges = view! {
         <Badge icon=glyph(level)>{title(level)}</Badge>
-        {archived.then(|| view! { <Badge icon=Glyph::Archive>"Archived"</Badge> })}
+        {archived.then(|| view! { <Badge icon=Glyph::Archive>{t!(policies.archived)}</Badge> })}
     };
     // That it is bound to nothing stands where its bindings would.
     findings.retain(|finding| finding.code != PolicyFlaw::Unbound);
@@ -127,9 +128,9 @@ fn body(data: PolicyPageData) -> impl IntoView {
     let listed = (!archived).then(|| bindings(&policy, organization, manages));
     let actions = (manages && !archived).then(|| {
         view! {
-            <LinkButton href=format!("/simulator?policy={id}") icon=Glyph::Play>"Simulate"</LinkButton>
-            <LinkButton href=format!("/approval-policies/{id}/replay") icon=Glyph::History>"Replay"</LinkButton>
-            <LinkButton href=format!("/approval-policies/{id}/edit") variant=Variant::Primary icon=Glyph::Pencil>"Edit"</LinkButton>
+            <LinkButton href=format!("/simulator?policy={id}") icon=Glyph::Play>{t!(policies.simulate)}</LinkButton>
+            <LinkButton href=format!("/approval-policies/{id}/replay") icon=Glyph::History>{t!(policies.replay)}</LinkButton>
+            <LinkButton href=format!("/approval-policies/{id}/edit") variant=Variant::Primary icon=Glyph::Pencil>{t!(policies.edit)}</LinkButton>
         }
     });
     let (description, named) = (policy.body.description.clone(), name.clone());
@@ -144,20 +145,20 @@ fn body(data: PolicyPageData) -> impl IntoView {
                 badges=badges.into_any()
                 actions=actions.into_any()
             />
-            <ErrorSummary errors=problems title="The policy wasn't archived" />
+            <ErrorSummary errors=problems title=t!(policies.archive_failed) />
             {waiting.map(|request| view! { <WaitingChange request /> })}
             <PendingNotices changes=pending policy=id />
             <OlderVersions id count=older />
             {archived.then(|| view! {
-                <Notice tone=Tone::Neutral icon=Glyph::Archive title="Archived">
-                    "New requests don't need this approval. Pending ones still do."
+                <Notice tone=Tone::Neutral icon=Glyph::Archive title=t!(policies.archived_title)>
+                    {t!(policies.archived_text)}
                 </Notice>
             })}
             {(!archived).then(|| view! { <Infeasible reasons in_vain can_invite /> })}
             <FindingNotices findings />
             <div class="split">
                 <div class="stack">
-                    <Card title="Summary"><InWords policy /></Card>
+                    <Card title=t!(policies.summary_title)><InWords policy /></Card>
                     {listed}
                 </div>
                 <aside class="stack">
@@ -177,32 +178,29 @@ fn bindings(policy: &PolicyView, organization: OrganizationId, manages: bool) ->
         view! {
             <EmptyState
                 icon=Glyph::Link
-                title="Not in use"
-                text=format!("Choose where this policy applies. Its scope is {scope}.")
+                title=t!(bindings.not_in_use)
+                text=t!(bindings.empty_text, scope)
             />
         }
         .into_any()
     } else {
-        let caption = format!("Bindings of {}", policy.body.name);
+        let caption = t!(bindings.caption, policy = policy.body.name);
         view! { <BindingTable caption bindings=policy.bindings.clone() organization next /> }.into_any()
     };
     view! {
         <ChangeRefused />
-        <Card title="Bindings" flush=true id="bindings">{list}</Card>
+        <Card title=t!(bindings.title) flush=true id="bindings">{list}</Card>
     }
 }
 
 fn bind(id: TemplateId, level: Scope, unbound: Vec<Choice>) -> impl IntoView {
     let next = format!("/approval-policies/{id}");
     let open = Open::Resource { policy: id.to_string(), choices: unbound };
-    let title = if level == Scope::Organization {
-        "Bind to the organization".to_owned()
-    } else {
-        format!("Bind to {} {level}", article(level))
+    let title = match level {
+        Scope::Organization => t!(bindings.bind_to_organization),
+        Scope::Project => t!(bindings.bind_to_project),
+        Scope::Cluster => t!(bindings.bind_to_cluster),
+        Scope::Environment => t!(bindings.bind_to_environment),
     };
     view! { <Card title><BindForm level open next /></Card> }
-}
-
-fn article(level: Scope) -> &'static str {
-    if level == Scope::Environment { "an" } else { "a" }
 }

@@ -9,6 +9,7 @@ use governance::wire::policies::{PolicyView, VersionView};
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::page::Seek;
+use words::view;
 
 use super::trail_through;
 use crate::components::policies::{CompareForm, Compared, History, LockedOutStep, Restorable};
@@ -64,22 +65,22 @@ fn body(data: VersionsPageData) -> impl IntoView {
     });
     let more = versions.next.map(|next| {
         view! {
-            <LinkButton href=format!("/approval-policies/{id}/versions?after={next}")>"Older versions"</LinkButton>
+            <LinkButton href=format!("/approval-policies/{id}/versions?after={next}")>{t!(policies.older_versions)}</LinkButton>
         }
     });
     let restorable = (manages && !policy.archived).then_some(Restorable { id, bound: !policy.bindings.is_empty() });
     let restoring = form::of::<RestorePolicy>();
     let problems = restoring.problems(&[]);
-    let restore = format!("Restore version {}", restoring.value("version", ""));
+    let restore = t!(policies.restore_submit, version = restoring.value("version", ""));
     view! {
-        <Title text=format!("Versions of {name}") />
+        <Title text=t!(policies.versions_page_title, name) />
         <div class="page page-narrow">
             <PageHeader
-                title="Versions"
-                description="Each save creates a version. Requests keep the version they started with."
+                title=t!(policies.versions_title)
+                description=t!(policies.versions_description)
                 breadcrumb=trail_through(&name, id)
             />
-            <ErrorSummary errors=problems title="The version wasn't restored" />
+            <ErrorSummary errors=problems title=t!(policies.restore_failed) />
             <LockedOutStep form=restoring action={form::action::<RestorePolicy>()} submit=restore />
             {compare}
             {comparison.map(|comparison| view! { <Compared comparison /> })}

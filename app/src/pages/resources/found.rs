@@ -50,7 +50,7 @@ pub(super) async fn find(system: &System, caller: &Caller, kind: Scope, id: Uuid
                 settings,
             }
         }
-        Scope::Organization => return Err(Error::NotFound("organization").into()),
+        Scope::Organization => return Err(Error::NotFound(t!(resources.organization)).into()),
         Scope::Project => {
             let project = directory::projects::show(system, caller, ProjectId(id)).await?;
             Found {
@@ -58,8 +58,8 @@ pub(super) async fn find(system: &System, caller: &Caller, kind: Scope, id: Uuid
                 id,
                 name: project.slug.clone(),
                 places: vec![widest, (kind, Some(id), project.slug.clone())],
-                plain: vec![("Name", project.name)],
-                related: vec![("Environments", project.environments.iter().map(of_environment).collect())],
+                plain: vec![(t!(resources.name), project.name)],
+                related: vec![(t!(resources.environments), project.environments.iter().map(of_environment).collect())],
                 freeze: None,
                 settings: format!("/settings/projects/{id}"),
             }
@@ -70,7 +70,7 @@ pub(super) async fn find(system: &System, caller: &Caller, kind: Scope, id: Uuid
             let name = format!("{} / {}", project.name, environment.name);
             let mut places = vec![widest, of(Scope::Project, &project), (kind, Some(id), name.clone())];
             places.extend(environment.cluster.as_ref().map(|cluster| of(Scope::Cluster, cluster)));
-            let frozen = if environment.freeze.is_some() { "Yes" } else { "No" };
+            let frozen = if environment.freeze.is_some() { t!(resources.yes) } else { t!(resources.no) };
             let hosts = environment.cluster.iter().map(|cluster| sight(Scope::Cluster, cluster)).collect();
             Found {
                 kind,
@@ -78,10 +78,13 @@ pub(super) async fn find(system: &System, caller: &Caller, kind: Scope, id: Uuid
                 name,
                 places,
                 plain: vec![
-                    ("Frozen", frozen.to_owned()),
-                    ("Labels", labels_in_words(&environment.labels, &environment.inherited_labels)),
+                    (t!(resources.frozen), frozen.to_owned()),
+                    (t!(resources.labels), labels_in_words(&environment.labels, &environment.inherited_labels)),
                 ],
-                related: vec![("Project", vec![sight(Scope::Project, &project)]), ("Hosted by", hosts)],
+                related: vec![
+                    (t!(resources.project), vec![sight(Scope::Project, &project)]),
+                    (t!(resources.hosted_by), hosts),
+                ],
                 freeze: environment.freeze,
                 settings: format!("/settings/environments/{id}"),
             }
@@ -90,15 +93,19 @@ pub(super) async fn find(system: &System, caller: &Caller, kind: Scope, id: Uuid
             let cluster = directory::clusters::show(system, caller, ClusterId(id)).await?;
             let all = directory::environments::list(system, caller).await?;
             let hosted = all.iter().filter(|one| one.cluster.as_ref().is_some_and(|host| host.id == id));
-            let environment = cluster.environment.unwrap_or_else(|| "None".to_owned());
+            let environment = cluster.environment.unwrap_or_else(|| t!(resources.none).to_owned());
             let labels = labels_in_words(&cluster.labels, &Labels::new());
             Found {
                 kind,
                 id,
                 name: cluster.slug.clone(),
                 places: vec![widest, (kind, Some(id), cluster.slug)],
-                plain: vec![("Name", cluster.name), ("Counts as environment", environment), ("Labels", labels)],
-                related: vec![("Environments", hosted.map(in_full).collect())],
+                plain: vec![
+                    (t!(resources.name), cluster.name),
+                    (t!(resources.counts_as_environment), environment),
+                    (t!(resources.labels), labels),
+                ],
+                related: vec![(t!(resources.environments), hosted.map(in_full).collect())],
                 freeze: None,
                 settings: format!("/settings/clusters/{id}"),
             }
@@ -111,8 +118,14 @@ async fn projects(system: &System, caller: &Caller) -> Result<Vec<(&'static str,
     let projects = directory::projects::list(system, caller).await?;
     let clusters = directory::clusters::list(system, caller).await?;
     Ok(vec![
-        ("Projects", projects.into_iter().map(|it| sight(Scope::Project, &Ref::new(it.id, it.slug))).collect()),
-        ("Clusters", clusters.into_iter().map(|it| sight(Scope::Cluster, &Ref::new(it.id, it.slug))).collect()),
+        (
+            t!(resources.projects),
+            projects.into_iter().map(|it| sight(Scope::Project, &Ref::new(it.id, it.slug))).collect(),
+        ),
+        (
+            t!(resources.clusters),
+            clusters.into_iter().map(|it| sight(Scope::Cluster, &Ref::new(it.id, it.slug))).collect(),
+        ),
     ])
 }
 

@@ -6,6 +6,7 @@ use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use uuid::Uuid;
+use words::view;
 
 use super::data::{Shown, load};
 use crate::components::policies::scope::{glyph, resource_path, title};
@@ -29,10 +30,10 @@ fn body(shown: Shown) -> impl IntoView {
     let kind = found.kind;
     let next = resource_path(kind, found.id);
     let frozen = found.freeze.map(|freeze| {
-        let reason = if freeze.reason.is_empty() { "No reason was given.".to_owned() } else { freeze.reason };
+        let reason = if freeze.reason.is_empty() { t!(resources.no_reason).to_owned() } else { freeze.reason };
         view! {
-            <Notice tone=Tone::Info icon=Glyph::Snowflake title="Frozen">
-                "Deployments are blocked until someone unfreezes it. " {frozen_by.unwrap_or_default()} " froze it " {moment.distance(freeze.at)} ": " {reason}
+            <Notice tone=Tone::Info icon=Glyph::Snowflake title=t!(resources.frozen_title)>
+                {rich!(resources.frozen_text, name = frozen_by.unwrap_or_default(), when = moment.distance(freeze.at), reason)}
             </Notice>
         }
     });
@@ -46,12 +47,12 @@ fn body(shown: Shown) -> impl IntoView {
     let bind = manages.then(|| bind(kind, found.id, unbound, next.clone()));
     let badges = view! { <Badge icon=glyph(kind)>{title(kind)}</Badge> };
     view! {
-        <Title text=format!("Policies for {}", found.name) />
+        <Title text=t!(resources.title, name = found.name) />
         <div class="page">
             <PageHeader
                 title=found.name.clone()
-                description="A request here needs approval from every policy below that covers it."
-                breadcrumb=vec![Crumb::new("Policies", "/approval-policies")]
+                description=t!(resources.description)
+                breadcrumb=vec![Crumb::new(t!(policies.title), "/approval-policies")]
                 badges=badges.into_any()
             />
             {waiting.map(|request| view! { <WaitingChange request /> })}
@@ -66,7 +67,7 @@ fn body(shown: Shown) -> impl IntoView {
                     {bind}
                 </aside>
             </div>
-            <Card title="Recent requests" flush=true>{requests_here(recent, me, moment)}</Card>
+            <Card title=t!(resources.requests_title) flush=true>{requests_here(recent, me, moment)}</Card>
         </div>
     }
 }
@@ -75,10 +76,10 @@ fn body(shown: Shown) -> impl IntoView {
 fn bind(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> AnyView {
     if unbound.is_empty() {
         return view! {
-            <Card title="Bind a policy here">
+            <Card title=t!(resources.bind_title)>
                 <p class="text-muted">
-                    {format!("No other policies have the scope {kind}. ")}
-                    <a class="link" href="/approval-policies/new">"Create policy"</a>
+                    {t!(resources.nothing_to_bind, scope = kind)}
+                    <a class="link" href="/approval-policies/new">{t!(resources.create_policy)}</a>
                 </p>
             </Card>
         }
@@ -88,7 +89,7 @@ fn bind(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> AnyView {
     let choices = Open::Policy { resource: id.to_string(), choices: unbound };
     view! {
         <Card>
-            <Disclosure summary="Bind a policy here" open><BindForm level=kind open=choices next /></Disclosure>
+            <Disclosure summary=t!(resources.bind_title) open><BindForm level=kind open=choices next /></Disclosure>
         </Card>
     }
     .into_any()
@@ -97,7 +98,7 @@ fn bind(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> AnyView {
 fn requests_here(recent: Vec<RequestView>, me: MemberId, moment: Moment) -> AnyView {
     if recent.is_empty() {
         return view! {
-            <EmptyState icon=Glyph::Inbox title="No requests yet" text="Requests for this resource appear here." />
+            <EmptyState icon=Glyph::Inbox title=t!(resources.no_requests_title) text=t!(resources.no_requests_text) />
         }
         .into_any();
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use governance::wire::directory::{ClusterView, MemberView, ProjectView};
 use governance::zone::Tz;
 use leptos::prelude::*;
+use words::view;
 
 use super::wanted::Wanted;
 use crate::kit::{Button, Card, Choice, Field, FormRow, Glyph, LinkButton, Select, Size, TextArea, TextInput, Variant};
@@ -42,42 +43,42 @@ pub fn SimulatorForm(
             // Enter in a field presses the first button, which would otherwise add or remove a review.
             <button class="sr-only" tabindex="-1" aria-hidden="true"></button>
             <datalist id="everyone">{offered}</datalist>
-            <Card title="Request to test">
+            <Card title=t!(simulator.request_title)>
                 <div class="form">
-                    <Field name="actor" label="Requester" error=of_actor hint="Name or email. Defaults to you.">
+                    <Field name="actor" label=t!(simulator.requester_label) error=of_actor hint=t!(simulator.requester_hint)>
                         <TextInput value=wanted.actor autocomplete="off" attr:list="everyone" />
                     </Field>
-                    <Field name="action" label="Action" required=true error=of_action>
-                        <Select choices=fields::every_action() selected=wanted.action blank="Choose an action" />
+                    <Field name="action" label=t!(simulator.action_label) required=true error=of_action>
+                        <Select choices=fields::every_action() selected=wanted.action blank=t!(simulator.choose_action) />
                     </Field>
-                    <Field name="environment" label="Environment" error=of_environment>
-                        <Select choices=environments selected=wanted.environment blank="No environment" />
+                    <Field name="environment" label=t!(simulator.environment_label) error=of_environment>
+                        <Select choices=environments selected=wanted.environment blank=t!(simulator.no_environment) />
                     </Field>
                     <FormRow>
-                        <Field name="project" label="Project" error=of_project hint="Set by the environment.">
-                            <Select choices=projects selected=wanted.project blank="No project" />
+                        <Field name="project" label=t!(simulator.project_label) error=of_project hint=t!(simulator.project_hint)>
+                            <Select choices=projects selected=wanted.project blank=t!(simulator.no_project) />
                         </Field>
-                        <Field name="cluster" label="Cluster" error=of_cluster hint="For actions on a whole cluster.">
-                            <Select choices=clusters selected=wanted.cluster blank="No cluster" />
+                        <Field name="cluster" label=t!(simulator.cluster_label) error=of_cluster hint=t!(simulator.cluster_hint)>
+                            <Select choices=clusters selected=wanted.cluster blank=t!(simulator.no_cluster) />
                         </Field>
                     </FormRow>
-                    <Field name="at" label=format!("When ({zone})") error=of_at hint="Defaults to now.">
+                    <Field name="at" label=t!(simulator.when_label_with_zone, zone) error=of_at hint=t!(simulator.when_hint)>
                         <TextInput kind="datetime-local" value=when />
                     </Field>
-                    <Field name="reason" label="Reason" error=of_reason hint="Some policies require one.">
+                    <Field name="reason" label=t!(simulator.reason_label) error=of_reason hint=t!(simulator.reason_hint)>
                         <TextArea rows=2 value=wanted.reason />
                     </Field>
                 </div>
             </Card>
-            <Card title="Reviews so far" description="Optional. Add approvals in order.">
+            <Card title=t!(simulator.reviews_title) description=t!(simulator.reviews_description)>
                 <div class="form">
                     {rows}
-                    <div><Button name="add" value="1" size=Size::Small icon=Glyph::Plus>"Add a review"</Button></div>
+                    <div><Button name="add" value="1" size=Size::Small icon=Glyph::Plus>{t!(simulator.add_review)}</Button></div>
                 </div>
             </Card>
             <div class="save-bar">
-                <Button variant=Variant::Primary icon=Glyph::Play>"Simulate"</Button>
-                <LinkButton href="/simulator" variant=Variant::Ghost>"Start over"</LinkButton>
+                <Button variant=Variant::Primary icon=Glyph::Play>{t!(simulator.submit)}</Button>
+                <LinkButton href="/simulator" variant=Variant::Ghost>{t!(simulator.start_over)}</LinkButton>
             </div>
         </form>
     }
@@ -92,17 +93,17 @@ fn reviews(wanted: &Wanted, errors: &BTreeMap<String, String>) -> impl Iterator<
         let number = at + 1;
         let remove = row.is_some().then(|| {
             view! {
-                <Button name="remove" value=at.to_string() variant=Variant::Ghost icon=Glyph::Trash2 label=format!("Remove review {number}") />
+                <Button name="remove" value=at.to_string() variant=Variant::Ghost icon=Glyph::Trash2 label=t!(simulator.remove_review, number) />
             }
         });
         let (by, verdict) = row.unwrap_or_default();
-        let verdicts = vec![Choice::new("approve", "approves"), Choice::new("reject", "rejects")];
+        let verdicts = vec![Choice::new("approve", t!(simulator.verdict_approves)), Choice::new("reject", t!(simulator.verdict_rejects))];
         view! {
             <div class="review-row">
-                <Field name="by" id=format!("by-{number}") label=format!("Reviewer {number}") error>
+                <Field name="by" id=format!("by-{number}") label=t!(simulator.reviewer_label, number) error>
                     <TextInput value=by autocomplete="off" attr:list="everyone" />
                 </Field>
-                <Select name="verdict" id=format!("verdict-{number}") label=format!("Verdict {number}") choices=verdicts selected=verdict />
+                <Select name="verdict" id=format!("verdict-{number}") label=t!(simulator.verdict_label, number) choices=verdicts selected=verdict />
                 {remove}
             </div>
         }

@@ -9,6 +9,7 @@ use governance::zone::Tz;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::{Caller, System, directory, policies, simulations};
+use words::view;
 
 use super::form::{Choices, SimulatorForm};
 use super::wanted::Wanted;
@@ -21,14 +22,14 @@ use crate::{Refused, page};
 
 /// The fields with their labels, in the order of the form, by the names that errors have.
 const LABELS: [(&str, &str, &str); 8] = [
-    ("actor", "actor", "Requester"),
-    ("action", "action", "Action"),
-    ("target.environment", "environment", "Environment"),
-    ("target.project", "project", "Project"),
-    ("target.cluster", "cluster", "Cluster"),
-    ("target", "environment", "Target"),
-    ("at", "at", "When"),
-    ("reason", "reason", "Reason"),
+    ("actor", "actor", t!(simulator.requester_label)),
+    ("action", "action", t!(simulator.action_label)),
+    ("target.environment", "environment", t!(simulator.environment_label)),
+    ("target.project", "project", t!(simulator.project_label)),
+    ("target.cluster", "cluster", t!(simulator.cluster_label)),
+    ("target", "environment", t!(simulator.target_label)),
+    ("at", "at", t!(simulator.when_label)),
+    ("reason", "reason", t!(simulator.reason_label)),
 ];
 
 struct Simulated {
@@ -130,7 +131,7 @@ fn show(data: Simulated) -> impl IntoView {
     let problems = problems(&errors);
     // On a phone the answer comes before the form that asked for it.
     let (place, jump) = if result.is_some() {
-        let jump = view! { <a class="link justify-self-start lg:hidden" href="#simulation">"Change request"</a> };
+        let jump = view! { <a class="link justify-self-start lg:hidden" href="#simulation">{t!(simulator.change_request)}</a> };
         ("max-lg:order-first", Some(jump))
     } else {
         ("", None)
@@ -141,22 +142,20 @@ fn show(data: Simulated) -> impl IntoView {
             <Card>
                 <EmptyState
                     icon=Glyph::Play
-                    title="Test your policies"
-                    text="Choose a requester, action, target and time. You'll see which policies apply, and who can \
-                          approve."
+                    title=t!(simulator.empty_title)
+                    text=t!(simulator.empty_text)
                 />
             </Card>
         }
         .into_any(),
     };
     view! {
-        <Title text="Simulator" />
+        <Title text=t!(simulator.title) />
         <div class="page">
             <PageHeader
-                title="Simulator"
-                breadcrumb=vec![Crumb::new("Policies", "/approval-policies")]
-                description="See which policies apply to a request. Nothing is saved. Copy the link to share this \
-                    test."
+                title=t!(simulator.title)
+                breadcrumb=vec![Crumb::new(t!(policies.title), "/approval-policies")]
+                description=t!(simulator.description)
             />
             <ErrorSummary errors=problems />
             {jump}
@@ -184,7 +183,7 @@ fn problems(errors: &BTreeMap<String, String>) -> Vec<(String, String)> {
 fn reviewer(field: &str, message: &str) -> (String, String) {
     let index = field.strip_prefix("reviews[").and_then(|rest| rest.split(']').next()?.parse::<usize>().ok());
     match index {
-        Some(index) => (format!("by-{}", index + 1), format!("Reviewer {}: {message}", index + 1)),
+        Some(index) => (format!("by-{}", index + 1), t!(simulator.reviewer_error, number = index + 1, message)),
         None => (String::new(), message.to_owned()),
     }
 }

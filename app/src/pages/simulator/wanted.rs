@@ -127,12 +127,12 @@ fn instant(text: &str, zone: Tz) -> Result<Timestamp, &'static str> {
     }
     let formats = [LOCAL, "%Y-%m-%dT%H:%M:%S"];
     let local = formats.into_iter().find_map(|format| NaiveDateTime::parse_from_str(text, format).ok());
-    let local = local.ok_or("Enter a time, such as 2026-01-31T18:00.")?;
+    let local = local.ok_or(t!(simulator.time_invalid))?;
     if let Some(at) = zone.from_local_datetime(&local).earliest() {
         return Ok(at.to_utc());
     }
     let before = zone.from_local_datetime(&(local - TimeDelta::hours(3))).earliest();
-    before.map(|at| at.to_utc() + TimeDelta::hours(3)).ok_or("This time doesn't exist in the time zone.")
+    before.map(|at| at.to_utc() + TimeDelta::hours(3)).ok_or(t!(simulator.time_skipped))
 }
 
 #[cfg(test)]

@@ -34,8 +34,8 @@ pub async fn bind(
     let key = Idempotency::of_form(&once, "policy-bindings", &body)?;
     let (_, gated) = service::bindings::bind(&system()?, &caller().await?, &body, why, key.as_ref()).await?;
     let did = match mode {
-        Mode::Enforce => "Bound. New requests need this approval.",
-        Mode::Observe => "Bound in test mode. It blocks nothing.",
+        Mode::Enforce => t!(bindings.bound),
+        Mode::Observe => t!(bindings.bound_in_test_mode),
     };
     answer(&gated, &next, did);
     Ok(())
@@ -44,10 +44,10 @@ pub async fn bind(
 /// Whether everything was chosen that the form left to choose; beside which field to say so if not.
 fn chosen(level: Scope, policy: &str, resources: [&Option<String>; 3]) -> Result<(), Refused> {
     if policy.is_empty() {
-        return Err(Refused::invalid().field("policy", "Choose a policy."));
+        return Err(Refused::invalid().field("policy", t!(bindings.policy_missing)));
     }
     if level != Scope::Organization && resources.iter().all(|resource| resource.is_none()) {
-        return Err(Refused::invalid().field(level.word(), "Choose where to bind it."));
+        return Err(Refused::invalid().field(level.word(), t!(bindings.place_missing)));
     }
     Ok(())
 }

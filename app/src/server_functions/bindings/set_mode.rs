@@ -23,8 +23,8 @@ pub async fn set_mode(
     let why = service::policies::ChangeReason::new(reason, locked_out::understood(confirmed, &understood));
     let gated = service::bindings::set_mode(&system()?, &caller().await?, binding, mode, why).await?;
     let did = match mode {
-        Mode::Enforce => "Enforced. New requests need this approval.",
-        Mode::Observe => "Switched to test mode. It blocks nothing.",
+        Mode::Enforce => t!(bindings.enforce_done),
+        Mode::Observe => t!(bindings.to_test_mode_done),
     };
     answer(&gated, &next, did);
     Ok(())

@@ -11,6 +11,6 @@ use crate::session::{caller, system};
 #[server(endpoint = "bindings/unbind")]
 pub async fn unbind(binding: BindingId, #[server(default)] reason: String, next: String) -> Result<(), Refused> {
     let gated = service::bindings::unbind(&system()?, &caller().await?, binding, &reason).await?;
-    answer(&gated, &next, "Unbound. New requests there don't need this approval.");
+    answer(&gated, &next, t!(bindings.unbound));
     Ok(())
 }

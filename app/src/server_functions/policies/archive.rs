@@ -10,6 +10,6 @@ use crate::{Refused, form};
 #[server(endpoint = "policies/archive")]
 pub async fn archive_policy(id: TemplateId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = service::policies::archive(&system()?, &caller().await?, id, &reason).await?;
-    form::gated(&gated, &format!("/approval-policies/{id}"), "Policy archived. New requests don't need this approval.");
+    form::gated(&gated, &format!("/approval-policies/{id}"), t!(policies.archive_done));
     Ok(())
 }

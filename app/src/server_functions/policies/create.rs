@@ -43,11 +43,9 @@ pub async fn create_policy(
     };
     let page = page(created.id);
     match (gated, mode) {
-        (None, _) => form::done(&page, "Policy created. Choose where it applies to start using it."),
-        (Some(gated), Mode::Enforce) => {
-            form::gated(&gated, &page, "Policy created. It applies to new requests from now on.")
-        }
-        (Some(gated), Mode::Observe) => form::gated(&gated, &page, "Policy created in test mode. It blocks nothing."),
+        (None, _) => form::done(&page, t!(editor.created_unbound)),
+        (Some(gated), Mode::Enforce) => form::gated(&gated, &page, t!(editor.created)),
+        (Some(gated), Mode::Observe) => form::gated(&gated, &page, t!(editor.created_in_test_mode)),
     }
     Ok(())
 }

@@ -14,5 +14,5 @@ pub const PREVIEWED: u16 = 200;
 pub async fn preview_policy(#[server(flatten)] policy: PolicyForm) -> Result<(), Refused> {
     use crate::session::{caller, system};
     service::policies::check(&system()?, &caller().await?, &policy.body_without_new_teams()).await?;
-    Err(Refused::new(PREVIEWED, "Nothing is saved yet."))
+    Err(Refused::new(PREVIEWED, t!(editor.not_saved_yet)))
 }

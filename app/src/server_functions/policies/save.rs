@@ -35,12 +35,12 @@ pub(super) async fn finish_save(saved: &Saved, page: &str) -> Result<(), Refused
     use crate::components::policies::on_older_versions;
 
     match &saved.outcome {
-        None => form::done(page, "Nothing was changed."),
+        None => form::done(page, t!(editor.unchanged)),
         Some(gated) => {
             let version = saved.policy.version;
             let older = service::requests::on_older_versions(&system()?, &caller().await?, saved.policy.id).await?;
             let says = on_older_versions(older).unwrap_or_default();
-            form::gated(gated, page, format!("Saved as version {version}. {says}").trim_end());
+            form::gated(gated, page, t!(editor.saved, version, comparison = says).trim_end());
         }
     }
     Ok(())

@@ -2,6 +2,7 @@
 
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
+use words::view;
 
 use super::choices::Options;
 use super::picked::People;
@@ -15,8 +16,8 @@ pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> im
     let approvers = stored.approvers.unwrap_or_default();
     let quorum = stored.quorum;
     let choices = vec![
-        Choice::new("open", "Everyone who can review").hint("All active members whose roles let them review requests."),
-        Choice::new("named", "Only these").hint("The people, teams and roles below, and everyone who must approve."),
+        Choice::new("open", t!(editor.approvers_open)).hint(t!(editor.approvers_open_hint)),
+        Choice::new("named", t!(editor.approvers_named)).hint(t!(editor.approvers_named_hint)),
     ];
     let teams = form.value("quorum.minDistinctTeams", &quorum.min_distinct_teams.to_string());
     let own = form.chosen("requesterCanApprove", "true", stored.requester_can_approve);
@@ -26,48 +27,48 @@ pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> im
         <div class="form group">
             <RadioGroup
                 name="approvers"
-                legend="Approvers"
+                legend=t!(editor.approvers_label)
                 layout=ChoiceLayout::Cards
                 choices
                 selected=form.value("approvers", from)
                 error=form.error("approvers")
             />
             <div class="form group-has-[#approvers:checked]:hidden">
-                <People form name="approvers.teams" legend="Approving teams" kind=Kind::Teams known=options.teams stored=approvers.teams />
-                <People form name="approvers.orgRoles" legend="Approving org roles" kind=Kind::OrgRoles known=options.roles.clone() stored=approvers.org_roles />
-                <People form name="approvers.users" legend="Approving members" kind=Kind::Members known=options.members.clone() stored=approvers.users />
+                <People form name="approvers.teams" legend=t!(editor.approving_teams_label) kind=Kind::Teams known=options.teams stored=approvers.teams />
+                <People form name="approvers.orgRoles" legend=t!(editor.approving_roles_label) kind=Kind::OrgRoles known=options.roles.clone() stored=approvers.org_roles />
+                <People form name="approvers.users" legend=t!(editor.approving_members_label) kind=Kind::Members known=options.members.clone() stored=approvers.users />
             </div>
             <Field
                 name="quorum.minDistinctTeams"
-                label="Different teams"
-                hint="Minimum number of different teams. 0 for any."
+                label=t!(editor.different_teams_label)
+                hint=t!(editor.different_teams_hint)
                 error=form.error("quorum.minDistinctTeams")
             >
                 <NumberInput value=teams />
             </Field>
-            <People form name="quorum.requiredOrgRoles" legend="One person from each role" kind=Kind::OrgRoles known=options.roles stored=quorum.required_org_roles />
-            <People form name="quorum.requiredUserIds" legend="Each of these people" kind=Kind::Members known=options.members stored=quorum.required_user_ids />
+            <People form name="quorum.requiredOrgRoles" legend=t!(editor.required_roles_label) kind=Kind::OrgRoles known=options.roles stored=quorum.required_org_roles />
+            <People form name="quorum.requiredUserIds" legend=t!(editor.required_people_label) kind=Kind::Members known=options.members stored=quorum.required_user_ids />
             <Checkbox
                 name="allowDelegates"
-                label="Accept delegates"
-                hint="Approvers who are away can let someone else approve for them."
+                label=t!(editor.delegates_label)
+                hint=t!(editor.delegates_hint)
                 checked=delegates
             />
             <Checkbox
                 name="requireStepUp"
-                label="Approvers must confirm with a passkey or a code"
-                hint="Unless they did so in the last 5 minutes. People who have neither can only reject."
+                label=t!(editor.step_up_label)
+                hint=t!(editor.step_up_hint)
                 checked=form.chosen("requireStepUp", "true", stored.require_step_up)
             />
             <Checkbox
                 name="requesterCanApprove"
-                label="Requesters can approve their own requests (use with caution)"
-                hint="When off, requesters can't approve their own requests."
+                label=t!(editor.self_approval_label)
+                hint=t!(editor.self_approval_hint)
                 checked=own
             />
             <div class="hidden group-has-[#requesterCanApprove:checked]:block">
-                <Notice tone=Tone::Warn title="Separation of duties">
-                    "Disabling self-approval prevention is strongly discouraged for production environments. It is provided for development and testing scenarios where strict governance is not required."
+                <Notice tone=Tone::Warn title=t!(editor.self_approval_warning_title)>
+                    {t!(editor.self_approval_warning)}
                 </Notice>
             </div>
         </div>

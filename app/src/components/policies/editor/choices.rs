@@ -46,17 +46,17 @@ impl Options {
     pub fn of(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
         let member = |member: &Member| {
             let choice = Choice::new(member.id.to_string(), member.name.clone());
-            if member.active { choice } else { choice.hint("Deactivated. Can't approve.") }
+            if member.active { choice } else { choice.hint(t!(editor.member_deactivated)) }
         };
         let team = |team: &Team| {
             let choice = Choice::new(team.id.to_string(), team.name.clone());
             let empty = roster.members().all(|member| !member.teams.contains(&team.id));
-            if empty { choice.hint("No members yet.") } else { choice }
+            if empty { choice.hint(t!(editor.team_empty)) } else { choice }
         };
         let role = |role: &OrgRole| {
             let choice = Choice::new(role.name.clone(), role.name.clone());
             let unheld = roster.members().all(|member| !member.roles.contains(&role.id));
-            if unheld { choice.hint("No one has this role yet.") } else { choice }
+            if unheld { choice.hint(t!(editor.role_unheld)) } else { choice }
         };
         let mut addresses: Vec<_> = roster
             .members()
@@ -91,9 +91,10 @@ fn by_name(choices: impl Iterator<Item = Choice>) -> Vec<Choice> {
 
 /// The choices with those that are chosen and no longer (or not yet) there, so that saving never drops them unseen.
 pub(super) fn with_missing(known: &[Choice], chosen: &[String], kind: &str) -> Vec<Choice> {
-    let missing = chosen.iter().filter(|value| !known.iter().any(|choice| choice.value == **value)).map(|value| {
-        Choice::new(value.clone(), value.clone()).hint(format!("This {kind} doesn't exist. Create it or remove it."))
-    });
+    let missing = chosen
+        .iter()
+        .filter(|value| !known.iter().any(|choice| choice.value == **value))
+        .map(|value| Choice::new(value.clone(), value.clone()).hint(t!(editor.pick_missing, kind)));
     known.iter().cloned().chain(missing).collect()
 }
 
@@ -112,8 +113,8 @@ pub(super) fn actions(known: &Actions) -> Vec<Choice> {
     let choice = |definition: &Definition| {
         let risk = match definition.risk {
             Risk::Medium => "",
-            Risk::High => "High risk.",
-            Risk::Critical => "Critical risk.",
+            Risk::High => t!(editor.high_risk),
+            Risk::Critical => t!(editor.critical_risk),
         };
         let description = match &*definition.description {
             "" => String::new(),
@@ -136,8 +137,8 @@ fn in_order(keys: &[String]) -> String {
 /// Some actions that are often protected together, as [`Protected`](crate::server_functions::policies::protected::Protected)
 /// reads them.
 const USUAL: [(&str, &str); 2] = [
-    ("only:release.deploy", "Deployments"),
-    ("only:release.deploy,promotion.execute,rollback.execute", "Deployments, promotions and rollbacks"),
+    ("only:release.deploy", t!(editor.deployments)),
+    ("only:release.deploy,promotion.execute,rollback.execute", t!(editor.deployments_and_more)),
 ];
 
 /// What a policy protects, as one value of the form.
@@ -158,11 +159,11 @@ fn own_alone(value: &str) -> Option<Action> {
 
 /// What a policy can protect. What is stored is always among it.
 pub(super) fn protected(selected: &str, known: &Actions) -> Vec<Choice> {
-    let mut choices = vec![Choice::new(format!("except:{}", in_order(&ways_out())), "Every action")];
+    let mut choices = vec![Choice::new(format!("except:{}", in_order(&ways_out())), t!(editor.every_action))];
     choices.extend(USUAL.map(|(value, label)| Choice::new(value, label)));
     choices.extend(own_alone(selected).map(|action| Choice::new(selected, known.name(action))));
-    choices.push(Choice::new(CHOSEN, "Chosen actions"));
-    choices.push(Choice::new("except:", "Every action, also break-glass and policy changes"));
+    choices.push(Choice::new(CHOSEN, t!(editor.chosen_actions)));
+    choices.push(Choice::new("except:", t!(editor.every_action_without_exception)));
     if let Some(except) = selected.strip_prefix("except:").filter(|_| choices.iter().all(|one| one.value != selected)) {
         let except: Vec<String> = except.split(',').map(str::to_owned).collect();
         choices.push(Choice::new(selected, capital(&every_action_but(&except, known))));

@@ -2,6 +2,7 @@
 
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
+use words::view;
 
 use super::applies::Times;
 use super::approval::Approvers;
@@ -60,11 +61,11 @@ pub(super) fn ConditionsCard(form: Typed, stored: PolicyBody, options: Options, 
     let times = view! { <Times form stored=stored.clone() options=options.clone() /> };
     let reminders = view! { <Reminders form stored options /> };
     view! {
-        <Card title="Add a condition">
+        <Card title=t!(editor.conditions_title)>
             <div class="policy-conditions">
-                <Disclosure summary="Who can approve" open=used.approvers>{approvers}</Disclosure>
-                <Disclosure summary="Environments, labels, days and hours" open=used.times>{times}</Disclosure>
-                <Disclosure summary="Reminders" open=used.reminders>{reminders}</Disclosure>
+                <Disclosure summary=t!(editor.approvers_section) open=used.approvers>{approvers}</Disclosure>
+                <Disclosure summary=t!(editor.applies_section) open=used.times>{times}</Disclosure>
+                <Disclosure summary=t!(editor.reminders_section) open=used.reminders>{reminders}</Disclosure>
             </div>
         </Card>
     }

@@ -18,6 +18,7 @@ use governance::preview::Draft;
 use governance::wire::comparisons::ComparisonView;
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
+use words::view;
 
 use self::comparison::Comparison;
 use self::conditions::{ConditionsCard, Used};
@@ -125,10 +126,10 @@ pub fn Editor(
     let (said, error) = (typed.value("reason", ""), typed.error("reason"));
     // Where a new policy applies is seldom protected already, so its reason stays folded until it's missed.
     let reason = if edited.is_some() {
-        view! { <Card title="Reason for the change"><Reason id="reason" typed=said error /></Card> }.into_any()
+        view! { <Card title=t!(editor.reason_title)><Reason id="reason" typed=said error /></Card> }.into_any()
     } else {
         let open = !said.is_empty() || error.is_some();
-        view! { <Disclosure summary="Add a reason" open><Reason id="reason" typed=said error /></Disclosure> }
+        view! { <Disclosure summary=t!(editor.add_reason) open><Reason id="reason" typed=said error /></Disclosure> }
             .into_any()
     };
     let start = edited.is_none().then_some(start);
@@ -141,7 +142,7 @@ pub fn Editor(
         None => view! { <Once /> }.into_any(),
     };
     let suggested = suggested(&options);
-    let note = previewed.then(|| view! { <p class="text-sm text-muted">"Nothing is saved yet."</p> });
+    let note = previewed.then(|| view! { <p class="text-sm text-muted">{t!(editor.not_saved_yet)}</p> });
     view! {
         <div class="split split-wide">
             <Form action id=FORM>
@@ -154,11 +155,11 @@ pub fn Editor(
                 {suggested}
                 <div class="save-bar">
                     <Button variant=Variant::Primary>{submit}</Button>
-                    <LinkButton href=back variant=Variant::Ghost>"Discard"</LinkButton>
-                    <LinkButton href="#preview" variant=Variant::Ghost class="save-bar-preview">"Preview"</LinkButton>
+                    <LinkButton href=back variant=Variant::Ghost>{t!(editor.discard)}</LinkButton>
+                    <LinkButton href="#preview" variant=Variant::Ghost class="save-bar-preview">{t!(editor.preview)}</LinkButton>
                 </div>
             </Form>
-            <aside id="preview" aria-label="Preview" class=if previewed { "stack max-lg:order-first" } else { "stack" }>
+            <aside id="preview" aria-label=t!(preview.label) class=if previewed { "stack max-lg:order-first" } else { "stack" }>
                 {note}
                 <Comparison form=FORM first=comparison />
                 <Studio form=FORM.to_owned() first=draft />

@@ -23,14 +23,14 @@ pub(super) fn People(
     let selected = form.values(name, &as_values(&known, &stored));
     if known.len() > OPEN {
         let hint = match kind {
-            Kind::Members => "Type or paste names or email addresses, separated by commas or semicolons.",
-            _ => "Type a name; several are separated by commas.",
+            Kind::Members => t!(editor.pick_members_hint),
+            _ => t!(editor.pick_hint),
         };
         return view! { <Picker form name legend kind chosen=chosen(&known, selected, kind) hint /> }.into_any();
     }
     let choices = with_missing(&known, &selected, kind.noun());
     if choices.is_empty() {
-        let none = format!("There are no {} yet.", kind.plural());
+        let none = t!(editor.pick_none, kinds = kind.plural());
         return view! {
             <div class="field">
                 <p class="field-label">{legend}</p>

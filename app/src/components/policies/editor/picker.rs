@@ -1,6 +1,7 @@
 //! Choosing some out of many: members, teams, org roles, environments.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::typed::Typed;
 use crate::kit::Script;
@@ -20,20 +21,20 @@ impl Kind {
     /// "member".
     pub(super) const fn noun(self) -> &'static str {
         match self {
-            Self::Members => "member",
-            Self::Teams => "team",
-            Self::OrgRoles => "org role",
-            Self::Environments => "environment",
+            Self::Members => t!(editor.kind_member),
+            Self::Teams => t!(editor.kind_team),
+            Self::OrgRoles => t!(editor.kind_role),
+            Self::Environments => t!(editor.kind_environment),
         }
     }
 
     /// "members".
     pub(super) const fn plural(self) -> &'static str {
         match self {
-            Self::Members => "members",
-            Self::Teams => "teams",
-            Self::OrgRoles => "org roles",
-            Self::Environments => "environments",
+            Self::Members => t!(editor.kind_members),
+            Self::Teams => t!(editor.kind_teams),
+            Self::OrgRoles => t!(editor.kind_roles),
+            Self::Environments => t!(editor.kind_environments),
         }
     }
 
@@ -91,7 +92,7 @@ pub(super) fn Picker(
         .collect();
     // People are also pasted as a mail program lists them.
     let separators = if kind == Kind::Members { ",;" } else { "," };
-    let unknown = (kind == Kind::Environments).then_some("No environment here has this name yet");
+    let unknown = (kind == Kind::Environments).then_some(t!(editor.unknown_environment_typed));
     view! {
         <name-picker plural=kind.plural() separators=separators unknown=unknown>
             <fieldset class="choices picker">
@@ -106,7 +107,7 @@ pub(super) fn Picker(
                         value=form.value(&format!("{name}.more"), "")
                         autocomplete="off"
                         list=kind.datalist()
-                        aria-label=format!("Add {}", kind.plural())
+                        aria-label=t!(editor.pick_add, kinds = kind.plural())
                         aria-invalid=error.get().map(|_| "true")
                         aria-describedby=described_by(name, true, error)
                     />

@@ -2,6 +2,7 @@
 
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
+use words::view;
 
 use super::choices::{Options, as_values, with_missing};
 use super::typed::Typed;
@@ -16,31 +17,31 @@ pub(super) fn Reminders(form: Typed, stored: PolicyBody, options: Options) -> im
     let team = as_values(&options.teams, &Vec::from_iter(stored.escalate_to)).pop().unwrap_or_default();
     let team = form.value("reminders.escalateTo", &team);
     let chosen: Vec<String> = Some(team.clone()).filter(|team| !team.is_empty()).into_iter().collect();
-    let teams = with_missing(&options.teams, &chosen, "team");
+    let teams = with_missing(&options.teams, &chosen, t!(editor.kind_team));
     view! {
             <div class="form">
-                <p class="field-hint">"Hours count from when a request becomes pending. Reminders don't change who can approve."</p>
+                <p class="field-hint">{t!(editor.reminders_hint)}</p>
                 <FormRow>
                     <Field
                         name="reminders.remindAfterHours"
-                        label="Remind after … hours"
-                        hint="Optional, 1 to 168. Notifies everyone who can still approve."
+                        label=t!(editor.remind_after_label)
+                        hint=t!(editor.remind_after_hint)
                         error=form.error("reminders.remindAfterHours")
                     >
                         <NumberInput value=remind />
                     </Field>
                     <Field
                         name="reminders.escalateTo"
-                        label="Escalate to team"
-                        hint="Notifies everyone in the team except the requester."
+                        label=t!(editor.escalate_to_label)
+                        hint=t!(editor.escalate_to_hint)
                         error=form.error("reminders.escalateTo")
                     >
-                        <Select choices=teams selected=team blank="No team" />
+                        <Select choices=teams selected=team blank=t!(editor.no_team) />
                     </Field>
                     <Field
                         name="reminders.escalateAfterHours"
-                        label="Escalate after … hours"
-                        hint="1 to 336, later than the reminder."
+                        label=t!(editor.escalate_after_label)
+                        hint=t!(editor.escalate_after_hint)
                         error=form.error("reminders.escalateAfterHours")
                     >
                         <NumberInput value=escalate />

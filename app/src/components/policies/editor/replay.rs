@@ -2,6 +2,7 @@
 
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
+use words::view;
 
 use crate::Refused;
 use crate::components::replays::ReplaySummary;
@@ -22,15 +23,15 @@ pub(super) fn ReplayDraft(
         <FormAnswer form action={form::action::<ReplayPolicy>()}>
             <section class="card">
                 <div class="card-header">
-                    <h2>"The last 30 days"</h2>
+                    <h2>{t!(replay.card_title)}</h2>
                     <div class="actions" hidden=true data-scripted="">
-                        <button type="button" class="btn btn-secondary btn-sm"><Icon glyph=Glyph::History />"Replay"</button>
+                        <button type="button" class="btn btn-secondary btn-sm"><Icon glyph=Glyph::History />{t!(replay.submit)}</button>
                     </div>
                 </div>
                 <div class="card-body" aria-live="polite"><ReplayAnswer answer=first /></div>
             </section>
             <template>
-                <p class="text-muted">"Can't reach the server. Check your connection and try again."</p>
+                <p class="text-muted">{t!(replay.offline)}</p>
             </template>
         </FormAnswer>
     }
@@ -42,8 +43,8 @@ pub fn ReplayAnswer(answer: Option<Result<ReplayView, Refused>>) -> impl IntoVie
     let says = match answer {
         Some(Ok(replay)) => return view! { <ReplaySummary replay /> }.into_any(),
         Some(Err(refused)) if refused.errors.is_empty() => refused.message,
-        Some(Err(_)) => "Fix the marked fields to continue.".to_owned(),
-        None => "See how this policy would have affected recent requests.".to_owned(),
+        Some(Err(_)) => t!(replay.form_invalid).to_owned(),
+        None => t!(replay.description).to_owned(),
     };
     view! { <p class="text-muted">{says}</p> }.into_any()
 }

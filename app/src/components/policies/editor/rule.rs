@@ -3,6 +3,7 @@
 use governance::Scope;
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
+use words::view;
 
 use super::super::scope::title;
 use super::Start;
@@ -37,16 +38,17 @@ pub(super) fn RuleCard(
     let Start { applies_to, new_teams, creates_teams } = start.unwrap_or_default();
     let (places, chosen) = (options.places, form.value("appliesTo", &applies_to));
     let is_bound = !bound.is_empty();
-    let blank = if is_bound { "nothing else" } else { "nothing yet" };
+    let blank = if is_bound { t!(editor.place_no_other) } else { t!(editor.place_none) };
     let place = view! {
-        <Field name="appliesTo" label="Where it applies">
+        <Field name="appliesTo" label=t!(editor.place_label)>
             <Select choices=places selected=chosen blank />
         </Field>
     };
     let place = if is_bound {
-        view! { <span>"in "<strong>{bound.join(", ")}</strong>" and"</span> {place} }.into_any()
+        view! { <span>{rich!(editor.rule_in_bound, places = <strong>{bound.join(", ")}</strong>)}</span> {place} }
+            .into_any()
     } else {
-        view! { <div class="policy-part"><span>"in"</span> {place}</div> }.into_any()
+        view! { <div class="policy-part"><span>{t!(editor.rule_in)}</span> {place}</div> }.into_any()
     };
     let scope = form.value("scope", &stored.scope);
     let scope = if is_bound {
@@ -57,27 +59,27 @@ pub(super) fn RuleCard(
             <div class="policy-later">
                 <RadioGroup
                     name="scope"
-                    legend="Scope"
+                    legend=t!(editor.scope_label)
                     required=true
                     layout=ChoiceLayout::Cards
                     choices=scopes.to_vec()
                     selected=scope
-                    hint="What you can bind this policy to."
+                    hint=t!(editor.scope_hint)
                     error=form.error("scope")
                 />
             </div>
         }
         .into_any()
     };
-    let names = options.production.join(" or ");
-    let covers = format!("Covers every environment named {names}, in all projects. New ones are included.");
+    let names = options.production.join(t!(editor.production_or));
+    let covers = t!(editor.production_hint, names);
     let new_team = (is_new && creates_teams).then(|| {
         let typed = form.value("newTeams", &new_teams);
         view! {
             <Field
                 name="newTeams"
-                label="New team"
-                hint="Optional. One approval must come from this team. You'll be its first member."
+                label=t!(editor.new_team_label)
+                hint=t!(editor.new_team_hint)
                 error=form.error("newTeams")
             >
                 <TextInput value=typed autocomplete="off" />
@@ -88,14 +90,14 @@ pub(super) fn RuleCard(
     // Before there is a team, the field for a new one says it all.
     let teams = (new_team.is_none() || !options.teams.is_empty() || !required.is_empty()).then(|| {
         let stored = stored.quorum.required_team_ids;
-        view! { <People form name="quorum.requiredTeamIds" legend="One from each of these teams" kind=Kind::Teams known=options.teams stored /> }
+        view! { <People form name="quorum.requiredTeamIds" legend=t!(editor.required_teams_label) kind=Kind::Teams known=options.teams stored /> }
     });
     let observe = is_new.then(|| {
         view! {
             <Checkbox
                 name="observe"
-                label="Start in test mode"
-                hint="Logs what would have needed approval, blocks nothing."
+                label=t!(editor.test_mode_label)
+                hint=t!(editor.test_mode_hint)
                 checked=form.chosen("observe", "true", false)
             />
         }
@@ -103,42 +105,42 @@ pub(super) fn RuleCard(
     let choices = protected(&protects, &options.actions);
     let single = actions(&options.actions);
     view! {
-        <Card title="Rule">
+        <Card title=t!(editor.rule_title)>
             <div class="form">
                 <div class="policy-sentence">
-                    <Field name="protects" label="What it protects">
+                    <Field name="protects" label=t!(editor.protects_label)>
                         <Select choices selected=protects />
                     </Field>
                     {place}
                     <div class="policy-part">
-                        <span>"needs"</span>
-                        <Field name="quorum.minApprovals" label="Approvals" error=form.error("quorum.minApprovals")>
+                        <span>{t!(editor.rule_needs)}</span>
+                        <Field name="quorum.minApprovals" label=t!(editor.approvals_label) error=form.error("quorum.minApprovals")>
                             <NumberInput value=least />
                         </Field>
-                        <span>"or more approvals."</span>
+                        <span>{t!(editor.rule_or_more)}</span>
                     </div>
                 </div>
                 <p class="field-hint policy-named">{covers}</p>
                 <div class="policy-chosen">
-                    <ChoiceSearch label="Search actions" count=single.len()>
+                    <ChoiceSearch label=t!(editor.search_actions) count=single.len()>
                         <CheckboxGroup
                             name="actions[]"
-                            legend="Actions"
+                            legend=t!(editor.actions_label)
                             layout=ChoiceLayout::Columns
                             choices=single
                             selected=form.values("actions", &stored.actions)
                             error=form.error("actions")
                         />
                     </ChoiceSearch>
-                    <p class="field-hint"><a class="link" href="/settings/actions">"Protect something else"</a></p>
+                    <p class="field-hint"><a class="link" href="/settings/actions">{t!(editor.protect_something_else)}</a></p>
                 </div>
                 {scope}
                 {teams}
                 {new_team}
-                <Field name="name" label="Name" required=true error=form.error("name")>
-                    <TextInput value=name placeholder="Production Deploy Gate" />
+                <Field name="name" label=t!(editor.name_label) required=true error=form.error("name")>
+                    <TextInput value=name placeholder=t!(editor.name_placeholder) />
                 </Field>
-                <Field name="description" label="Description" hint="Optional. Shown to approvers." error=form.error("description")>
+                <Field name="description" label=t!(editor.description_label) hint=t!(editor.description_hint) error=form.error("description")>
                     <TextArea rows=2 value=description />
                 </Field>
                 {observe}

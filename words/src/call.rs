@@ -64,6 +64,9 @@ impl Call {
     }
 
     fn formatted(&self, text: &Text) -> TokenStream {
+        if let Some(fixed) = text.fixed() {
+            return quote!(::std::string::String::from(#fixed));
+        }
         let used = self.values.iter().filter(|(name, _)| text.placeholders().any(|used| name == used));
         let (written, values) = (&text.written, used.map(|(name, value)| quote!(#name = #value)));
         quote!(::std::format!(#written #(, #values)*))

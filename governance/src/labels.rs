@@ -170,7 +170,7 @@ mod tests {
             (long_key.as_str(), "the key `xxx"),
             (long_value.as_str(), "the value of `tier` must be at most 63 characters"),
             ("tier: critical, high", "`tier` must have one value"),
-            ("tier: critical\nTier: high", "`tier` stands twice"),
+            ("tier: critical\nTier: high", "`tier` appears twice"),
         ] {
             assert!(refused(typed).starts_with(says), "{typed}: {}", refused(typed));
         }

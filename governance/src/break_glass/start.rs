@@ -37,7 +37,7 @@ impl NewSession {
         }
         if self.length < limits.shortest || self.length > limits.longest {
             let (least, most) = (limits.shortest.num_minutes(), limits.longest.num_minutes());
-            errors.add("minutes", t!(break_glass.minutes_out_of_range, min = least, max = most));
+            errors.add("minutes", t!(break_glass.minutes_out_of_range, min = least, count = most));
         }
         errors.or(())
     }

@@ -55,6 +55,19 @@ impl Weekday {
             Self::Sunday => t!(policy.sunday),
         }
     }
+
+    /// The short name, such as "Mon".
+    pub const fn short_title(self) -> &'static str {
+        match self {
+            Self::Monday => t!(policy.monday_short),
+            Self::Tuesday => t!(policy.tuesday_short),
+            Self::Wednesday => t!(policy.wednesday_short),
+            Self::Thursday => t!(policy.thursday_short),
+            Self::Friday => t!(policy.friday_short),
+            Self::Saturday => t!(policy.saturday_short),
+            Self::Sunday => t!(policy.sunday_short),
+        }
+    }
 }
 
 impl From<chrono::Weekday> for Weekday {

@@ -156,7 +156,8 @@ impl LocalTime {
     /// "Sun 8 Mar".
     pub fn day(self) -> String {
         let local = self.local();
-        format!("{} {} {}", local.weekday(), local.day(), MONTHS[local.month0() as usize])
+        let weekday = Weekday::from(local.weekday()).short_title();
+        format!("{weekday} {} {}", local.day(), MONTHS[local.month0() as usize])
     }
 
     /// "UTC+10:30".

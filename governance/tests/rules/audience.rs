@@ -335,7 +335,7 @@ fn what_became_of_a_request_is_what_the_act_that_is_told_made_of_it() {
         (Waiting, true, &approve, true, None),
         (Waiting, true, &approve, false, None),
         (Decided, false, &approved, false, Some("was approved")),
-        (Decided, false, &bypassed, false, Some("was let through by break-glass")),
+        (Decided, false, &bypassed, false, Some("was approved through break-glass")),
         (Decided, false, &failed, false, Some("has failed")),
         (Lapsed, true, &reopened, false, Some("is pending again")),
         (Commented, false, &failed, false, None),
@@ -366,7 +366,7 @@ fn each_member_is_told_in_a_line_why_they_are_notified() {
         why(&open, CY, K::Expiring, false),
         "You can approve this: Production Deploy Gate needs 2 more approvals"
     );
-    assert_eq!(why(&open, CY, K::Waiting, true), "You were asked to approve this");
+    assert_eq!(why(&open, CY, K::Waiting, true), "Your approval was requested");
     assert_eq!(why(&open, CY, K::Commented, false), "You commented on this earlier");
     assert_eq!(why(&open, EL, K::Commented, false), "You requested this");
     assert_eq!(why(&open, EL, K::Escalated, false), "You requested this", "they can't approve it");

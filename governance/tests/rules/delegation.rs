@@ -85,7 +85,7 @@ fn each_policy_decides_for_itself_whether_delegates_count() {
     assert_eq!((satisfied.as_slice(), request.state.name()), (&[true, false][..], StateName::Pending));
     let view = RequestView::of(&request, None, &facts, Viewer { member: BO, token: false }, "", noon());
     let uncounted = &view.policies[1].uncounted[0];
-    assert_eq!(format!("{} {}", uncounted.by.name, uncounted.reason), "Cy acted for Ana, who has to approve in person");
+    assert_eq!(format!("{} {}", uncounted.by.name, uncounted.reason), "Cy acted for Ana, who must approve in person");
     // Ana can still give that approval herself.
     assert!(request.needs(ANA, &facts.roster) && !request.needs(CY, &facts.roster));
     assert_eq!(approve(request, &facts, ANA).unwrap().request.state.name(), StateName::Approved);

@@ -24,7 +24,7 @@ pub(super) fn WeekPicture(when: When) -> impl IntoView {
         .into_iter()
         .map(|day| {
             let cells: Vec<_> = (0..24).map(|hour| view! { <i class=cell(day, hour)></i> }).collect();
-            view! { <div class="week-day"><span>{&day.title()[..3]}</span>{cells}</div> }
+            view! { <div class="week-day"><span>{day.short_title()}</span>{cells}</div> }
         })
         .collect();
     let lines: Vec<_> = when

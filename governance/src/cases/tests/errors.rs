@@ -118,7 +118,7 @@ fn what_is_missing_or_stands_twice_is_an_error() {
         double,
         "{}, frozen",
         "projects.api.environments.Production",
-        &["Capital letters make no difference"],
+        &["Names aren't case-sensitive"],
     );
 }
 

@@ -62,7 +62,7 @@ test("every event arrives or is given up, whatever receivers do and when the ser
   expect(elsewhere.arrived).toEqual([]);
   for (const { state, last } of await deliveries("moved")) {
     expect(state).toBe("waiting");
-    expect(last.error).toContain("307, a redirect, which is not followed");
+    expect(last.error).toContain("307, a redirect, which Countersign doesn't follow");
   }
 
   // Who wants no more gets no more, and what it did not take stands among what can be sent again.

@@ -125,7 +125,11 @@ async fn each_answer_means_what_it_should() {
     let expected = [
         ("/broken", DeliveryState::Waiting, "the receiver answered 500"),
         ("/busy", DeliveryState::Waiting, "the receiver answered 503"),
-        ("/elsewhere", DeliveryState::Waiting, "the receiver answered 307, a redirect, which is not followed"),
+        (
+            "/elsewhere",
+            DeliveryState::Waiting,
+            "the receiver answered 307, a redirect, which Countersign doesn't follow",
+        ),
         ("/gone", DeliveryState::Dead, "the receiver answered 410: it wants no more events"),
     ];
     for (path, state, says) in expected {
@@ -152,7 +156,7 @@ async fn slack_gets_messages_and_its_own_answers_are_understood() {
     let receiver = receiver().await;
     let expected = [
         ("/services/ok", DeliveryState::Delivered, None),
-        ("/services/busy", DeliveryState::Waiting, Some("the receiver answered 429: it gets more than it can take")),
+        ("/services/busy", DeliveryState::Waiting, Some("the receiver answered 429: too many requests")),
         (
             "/services/removed",
             DeliveryState::Dead,
@@ -204,7 +208,7 @@ async fn what_cannot_be_reached_is_told_in_words() {
     assert!(says.starts_with("TLS failed: "), "{says}");
     let hook = webhook(&site, &owner, "https://no-such-host.invalid/").await;
     let says = tried(&site, &owner, &hook).await.last.unwrap().error.unwrap();
-    assert_eq!(says, "the name no-such-host.invalid has no address");
+    assert_eq!(says, "can't resolve no-such-host.invalid");
 }
 
 #[tokio::test]

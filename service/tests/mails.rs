@@ -134,7 +134,7 @@ async fn those_who_can_finish_a_request_are_mailed_and_then_what_came_of_it_in_t
     assert_eq!(then.letter.thread, to_ana.letter.thread);
     assert_eq!(to_ana.letter.subject, "Deploy api / production (#2)");
     assert_eq!(then.letter.subject, to_ana.letter.subject);
-    let why = "Approved by Bo. No action needed.\nYou were asked to approve this.\n";
+    let why = "Approved by Bo. No action needed.\nYour approval was requested.\n";
     assert!(then.letter.text.contains(why), "{}", then.letter.text);
     settle(&world, &parcels, &Outcome::Sent).await;
     assert_eq!(sent(&world).await, Vec::<String>::new(), "nothing is sent twice");
@@ -558,7 +558,7 @@ async fn a_bypass_is_mailed_with_the_reasons_of_the_request_and_of_the_session()
     open(&world, &cast.di).await;
     let parcels = due(&world).await;
     let bypass = parcels.iter().find(|parcel| parcel.letter.text.contains("Di skipped")).unwrap();
-    for line in ["Reason of the request: Fix checkout\n", "Reason of the session: Checkout is down\n"] {
+    for line in ["Request reason: Fix checkout\n", "Session reason: Checkout is down\n"] {
         assert!(bypass.letter.text.contains(line), "{}", bypass.letter.text);
     }
 }

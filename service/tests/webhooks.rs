@@ -363,7 +363,7 @@ async fn what_is_wrong_with_a_webhook_is_told_by_field() {
     let try_one = async |body: WebhookBody| webhooks::create(&world.system, &cast.di, body, None).await;
     assert_eq!(field(try_one(body("Hook", &["*"])).await, "name"), "is the name of another webhook");
     assert_eq!(field(try_one(body("", &["*"])).await, "name"), "is required");
-    assert_eq!(field(try_one(body("New", &[])).await, "events"), "needs at least one event; `*` is every event");
+    assert_eq!(field(try_one(body("New", &[])).await, "events"), "needs at least one event. Use `*` for all events");
     for url in [
         "",
         "hooks",

@@ -183,15 +183,18 @@ mod tests {
         assert_eq!(says(500), "the receiver answered 500");
         assert_eq!(says(404), "the receiver answered 404");
         for status in [301, 302, 303, 307, 308] {
-            assert_eq!(says(status), format!("the receiver answered {status}, a redirect, which is not followed"));
+            assert_eq!(
+                says(status),
+                format!("the receiver answered {status}, a redirect, which Countersign doesn't follow")
+            );
         }
         assert_eq!(says(410), "the receiver answered 410: it wants no more events");
-        assert_eq!(says(429), "the receiver answered 429: it gets more than it can take");
+        assert_eq!(says(429), "the receiver answered 429: too many requests");
         let faults = [
-            (Fault::Unresolved("hooks.example".into()), "the name hooks.example has no address"),
+            (Fault::Unresolved("hooks.example".into()), "can't resolve hooks.example"),
             (Fault::Connection("connection refused".into()), "the connection failed: connection refused"),
             (Fault::Tls("unknown issuer".into()), "TLS failed: unknown issuer"),
-            (Fault::Timeout(15), "there was no answer within 15 seconds"),
+            (Fault::Timeout(15), "no answer within 15 seconds"),
         ];
         for (fault, says) in faults {
             assert_eq!(Outcome::of_fault(&fault), Outcome::Failed { says: says.to_owned(), wait: None });

@@ -193,18 +193,18 @@ mod tests {
         for (text, says) in [
             ("", "is required"),
             ("  ", "is required"),
-            ("hooks.example.com", "must be an address such as https://hooks.example.com/countersign"),
-            ("https://", "must be an address such as https://hooks.example.com/countersign"),
-            ("https://a b/", "must be an address such as https://hooks.example.com/countersign"),
-            ("https://hooks.exa\nmple.com/", "must be an address such as https://hooks.example.com/countersign"),
-            ("https://1.2.3.4.5/", "must be an address such as https://hooks.example.com/countersign"),
-            ("https://[::1/", "must be an address such as https://hooks.example.com/countersign"),
+            ("hooks.example.com", "must be a URL such as https://hooks.example.com/countersign"),
+            ("https://", "must be a URL such as https://hooks.example.com/countersign"),
+            ("https://a b/", "must be a URL such as https://hooks.example.com/countersign"),
+            ("https://hooks.exa\nmple.com/", "must be a URL such as https://hooks.example.com/countersign"),
+            ("https://1.2.3.4.5/", "must be a URL such as https://hooks.example.com/countersign"),
+            ("https://[::1/", "must be a URL such as https://hooks.example.com/countersign"),
             ("http://hooks.example.com/", "must begin with https://"),
             ("ftp://hooks.example.com/", "must begin with https://"),
             ("file:///etc/passwd", "must begin with https://"),
             ("javascript:alert(1)", "must begin with https://"),
-            ("https://me@hooks.example.com/", "must not hold a user name or a password"),
-            ("https://:secret@hooks.example.com/", "must not hold a user name or a password"),
+            ("https://me@hooks.example.com/", "must not contain a user name or a password"),
+            ("https://:secret@hooks.example.com/", "must not contain a user name or a password"),
             ("https://hooks.example.com/#part", "must not have a fragment (`#` and what follows)"),
             (&long, "must be at most 2000 characters"),
             (&longer_when_kept, "must be at most 2000 characters"),
@@ -225,11 +225,11 @@ mod tests {
             "https://%31%32%37.0.0.1/",
             "https://１２７.０.０.１/",
         ] {
-            let says = "127.0.0.1 may not be called: it is a loopback address";
+            let says = "127.0.0.1 can't be called: it is a loopback address";
             assert_eq!(checked(text, &[]), Err(says.to_owned()), "{text}");
             assert_eq!(checked(text, &["127.0.0.0/8"]).as_deref(), Ok("https://127.0.0.1/"), "{text}");
         }
-        let says = "::ffff:169.254.169.254 may not be called: it is a link-local address";
+        let says = "::ffff:169.254.169.254 can't be called: it is a link-local address";
         assert_eq!(checked("https://[::ffff:169.254.169.254]/", &[]), Err(says.to_owned()));
     }
 
@@ -237,7 +237,7 @@ mod tests {
     fn http_is_for_networks_that_the_configuration_allows() {
         assert_eq!(checked("http://10.1.2.3:8080/", &["10.0.0.0/8"]).as_deref(), Ok("http://10.1.2.3:8080/"));
         assert_eq!(checked("http://hooks.internal/", &["10.0.0.0/8"]).as_deref(), Ok("http://hooks.internal/"));
-        let says = "1.1.1.1 may not be called with http://: the configuration does not allow it";
+        let says = "1.1.1.1 can't be called with http://: the server's configuration doesn't allow it";
         assert_eq!(checked("http://1.1.1.1/", &["10.0.0.0/8"]), Err(says.to_owned()));
         let named: Endpoint = "http://hooks.internal/".parse().unwrap();
         let networks = allow(&["10.0.0.0/8"]);
@@ -253,8 +253,8 @@ mod tests {
         assert_eq!(callable(&["1.1.1.1", "127.0.0.1", "2606:4700::1"], &[]), Ok(ips(&["1.1.1.1", "2606:4700::1"])));
         assert_eq!(callable(&["127.0.0.1"], &["127.0.0.1"]), Ok(ips(&["127.0.0.1"])));
         let says = |addresses: &[&str]| callable(addresses, &[]).unwrap_err().to_string();
-        assert_eq!(says(&["127.0.0.1", "10.0.0.1"]), "127.0.0.1 may not be called: it is a loopback address");
-        assert_eq!(says(&[]), "the name hooks.example.com has no address");
+        assert_eq!(says(&["127.0.0.1", "10.0.0.1"]), "127.0.0.1 can't be called: it is a loopback address");
+        assert_eq!(says(&[]), "can't resolve hooks.example.com");
     }
 
     #[test]

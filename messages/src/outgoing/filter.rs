@@ -181,9 +181,9 @@ mod tests {
         assert_eq!(
             messages,
             [
-                ("events", "there is no event `request.aproved`; `*` is every event"),
-                ("events", "there is no event `nope.*`; `*` is every event"),
-                ("events", "there is no event `re*`; `*` is every event"),
+                ("events", "unknown event `request.aproved`. Use `*` for all events"),
+                ("events", "unknown event `nope.*`. Use `*` for all events"),
+                ("events", "unknown event `re*`. Use `*` for all events"),
             ]
         );
         for text in ["", ".*", "request", "request.", "*.*", "request.opened.*", "Request.*"] {
@@ -191,7 +191,7 @@ mod tests {
         }
         let none: [&str; 0] = [];
         let errors = EventFilter::parse("events", &none).unwrap_err();
-        assert_eq!(errors.of("events"), Some("needs at least one event; `*` is every event"));
+        assert_eq!(errors.of("events"), Some("needs at least one event. Use `*` for all events"));
     }
 
     #[test]

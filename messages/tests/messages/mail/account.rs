@@ -55,7 +55,7 @@ fn a_new_login_is_told_with_its_browser_and_address_and_can_be_turned_off() {
     };
     let Letter { text, unsubscribe, .. } = written(&news);
     assert!(text.starts_with("New login with Firefox on Linux\n"), "{text}");
-    assert!(text.contains("\nAddress: 203.0.113.9\n"), "{text}");
+    assert!(text.contains("\nIP address: 203.0.113.9\n"), "{text}");
     assert!(text.contains(&format!("See where you're logged in: {BASE}/account#sessions\n")), "{text}");
     assert_eq!(unsubscribe, Some(format!("{BASE}/account#new-logins")));
     assert_eq!(written(&AccountNews::PasswordChanged).unsubscribe, None);

@@ -259,7 +259,7 @@ fn letters_that_belong_together_have_the_same_subject_and_begin_with_what_happen
 
 #[test]
 fn what_became_of_it_stands_in_the_same_thread() {
-    let (sentence, why) = ("Approved by Ana. No action needed", "You were asked to approve this");
+    let (sentence, why) = ("Approved by Ana. No action needed", "Your approval was requested");
     let handled = News { handled: true, sentence: sentence.into(), why: Some(why.into()), ..waiting(42) };
     // It was carried out since, and failed: that is told to others.
     let handled = News { fate: Some("was approved"), request: request(42, StateName::Failed), ..handled };
@@ -383,8 +383,8 @@ fn a_bypass_is_told_with_both_reasons() {
     let text = written(&bypass(&many, &[])).text;
     for line in [
         "Ana skipped Production Deploy Gate (version 2), A second policy of a long name (version 2)",
-        "\nReason of the request: Fix checkout:\n                       the total is wrong\n",
-        "\nReason of the session: Checkout is down\n",
+        "\nRequest reason: Fix checkout:\n                the total is wrong\n",
+        "\nSession reason: Checkout is down\n",
     ] {
         assert!(text.contains(line), "{text}");
     }

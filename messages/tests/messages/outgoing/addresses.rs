@@ -84,9 +84,9 @@ fn addresses_that_are_not_of_the_public_internet_may_not() {
         ("255.255.255.255", "broadcast"),
         ("::", "unspecified"),
         ("::1", "loopback"),
-        ("64:ff9b:1::1", "translated"),
-        ("64:ff9b:1:ffff:ffff:ffff:ffff:ffff", "translated"),
-        ("100::1", "nowhere"),
+        ("64:ff9b:1::1", "translation"),
+        ("64:ff9b:1:ffff:ffff:ffff:ffff:ffff", "translation"),
+        ("100::1", "discard-only"),
         ("2001:2::1", "benchmarks"),
         ("2001:10::1", "ORCHID"),
         ("2001:2f:ffff::1", "ORCHID"),
@@ -203,7 +203,7 @@ fn a_network_is_read_and_shown() {
 #[test]
 fn a_refusal_names_the_address_and_the_reason() {
     let refused = may_call("169.254.169.254".parse().unwrap(), &[]).unwrap_err();
-    assert_eq!(refused.to_string(), "169.254.169.254 may not be called: it is a link-local address");
+    assert_eq!(refused.to_string(), "169.254.169.254 can't be called: it is a link-local address");
 }
 
 proptest! {

@@ -54,7 +54,7 @@ fn each_field_that_cannot_be_accepted_is_named() {
     };
     let errors = ExecutorSettings::check(&change, &Actions::default(), &[]).unwrap_err();
     assert_eq!(errors.of("url"), Some("must begin with https://"));
-    assert_eq!(errors.of("actions"), Some("environment.freeze is carried out by Countersign itself"));
+    assert_eq!(errors.of("actions"), Some("Countersign runs environment.freeze itself"));
     assert_eq!(errors.of("timeLimitMinutes"), Some("must be from 1 to 1440"));
     let good = ExecutorChange {
         url: "https://deploy.example.com/".into(),

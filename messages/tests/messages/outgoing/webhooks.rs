@@ -31,7 +31,7 @@ fn every_field_that_cannot_be_accepted_is_named_at_once() {
     let name = format!(r#"{{"name": "{}", "url": "https://a.example", "events": ["*"]}}"#, "a".repeat(101));
     assert_eq!(read(&name).unwrap_err().of("name"), Some("must be at most 100 characters"));
     let none = read(r#"{"name": "CI", "url": "https://a.example", "events": []}"#).unwrap_err();
-    assert_eq!(none.of("events"), Some("needs at least one event; `*` is every event"));
+    assert_eq!(none.of("events"), Some("needs at least one event. Use `*` for all events"));
 }
 
 #[test]
@@ -55,9 +55,9 @@ fn what_is_for_one_format_is_refused_for_the_other() {
     let standard = r#"{"name": "CI", "url": "https://a.example", "events": ["*"], "cdevents": "0.6.0-draft"}"#;
     assert_eq!(read(standard).unwrap().cdevents, Some(CdEventsVersion::V06));
     let slack = standard.replace("{", r#"{"format": "slack", "chat": "rocketchat", "#);
-    assert_eq!(read(&slack).unwrap_err().of("cdevents"), Some("is for the format standard"));
+    assert_eq!(read(&slack).unwrap_err().of("cdevents"), Some("applies only to the standard format"));
     let chat = standard.replace(r#""cdevents": "0.6.0-draft""#, r#""chat": "rocketchat""#);
-    assert_eq!(read(&chat).unwrap_err().of("chat"), Some("is for the format slack"));
+    assert_eq!(read(&chat).unwrap_err().of("chat"), Some("applies only to the slack format"));
 }
 
 #[test]

@@ -127,7 +127,7 @@ fn copy(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, F
             Ok(read) => read,
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Err(error) => {
-                let says = t!(audit.cut_off, bytes = thousands(bytes), error);
+                let says = t!(audit.cut_off, count = bytes, bytes = thousands(bytes), error);
                 return Ok(Err(Failure::Away { says, status: None, after: None }));
             }
         };

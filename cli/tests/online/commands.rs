@@ -359,9 +359,9 @@ fn a_token_to_cover_is_named_as_people_know_it() {
         let body: Value = serde_json::from_str(&stub.asked().last().unwrap().body).unwrap();
         assert_eq!(body["tokens"], json!([format!("01900000-0000-7000-8000-0000000000c{number}")]), "{named}");
     }
-    start("nightly").expect(2, &["fits several of your API tokens: nightly (csn_bbbb) and nightly (csn_cccc)"]);
+    start("nightly").expect(2, &["matches several of your API tokens: nightly (csn_bbbb) and nightly (csn_cccc)"]);
     let all = "You have pipeline (csn_aaaa), nightly (csn_bbbb) and nightly (csn_cccc)";
-    start("csn_dddd").expect(2, &["`csn_dddd` is none of your API tokens", all]);
+    start("csn_dddd").expect(2, &["`csn_dddd` isn't one of your API tokens", all]);
 }
 
 #[test]

@@ -117,7 +117,7 @@ fn a_policy_in_words_names_actions_and_warns_where_duties_are_not_separated() {
 #[test]
 fn a_policy_in_words_says_who_is_told_where_somebody_is() {
     let mut told = policy();
-    assert!(!html(|| view! { <InWords policy=policy() /> }).contains("Waiting long"));
+    assert!(!html(|| view! { <InWords policy=policy() /> }).contains("Reminders"));
     told.reminders_say = Some("after 24 hours SRE is notified".to_owned());
     assert!(html(|| view! { <InWords policy=told /> }).contains("After 24 hours SRE is notified"));
 }
@@ -392,7 +392,7 @@ fn findings_stand_in_the_list_above_it_and_on_the_policy_with_what_to_do() {
     let shadowed = finding(PolicyFlaw::Shadowed, Some("Strict"));
     let all = vec![shadowed.clone()];
     let list = html(|| view! { <PolicyList policies=vec![policy()] findings=all organization=ORGANIZATION /> });
-    assert!(list.contains("Shadowed by a stricter policy: "), "{list}");
+    assert!(list.contains("Covered by a stricter policy: "), "{list}");
     let other = PolicyFinding { policy: Ref::new(Uuid::from_u128(103), "Idle"), ..finding(PolicyFlaw::Unbound, None) };
     let all = vec![shadowed.clone(), other];
     let summary = html(|| view! { <FindingsSummary findings=all /> });

@@ -228,7 +228,7 @@ fn the_review_is_a_plain_form_and_whoever_may_not_review_is_told_why() {
     let own = card(EL, &[]);
     assert!(!own.contains("<form") && own.contains("You can't approve your own request"), "{own}");
     let approved = card(BO, &[BO]);
-    assert!(approved.contains("Take my approval back"), "{approved}");
+    assert!(approved.contains("Withdraw approval"), "{approved}");
 }
 
 #[test]

@@ -110,6 +110,6 @@ test("a login with a new browser is mailed, and can be ended from another one", 
   await expect(elsewhere).toHaveURL(/\/login/);
 
   await card(owner, "New logins").getByRole("button", { name: "Don't email me" }).click();
-  await expectNotice(owner, "You get no more emails about new logins.");
+  await expectNotice(owner, "You won't get emails about new logins.");
   await expect(card(owner, "New logins").getByRole("button", { name: "Don't email me" })).toHaveAttribute("aria-pressed", "true");
 });

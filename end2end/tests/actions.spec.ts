@@ -17,7 +17,7 @@ test("Terraform waits for two people, who see its plan, and runs once", async ({
   const people = { Ana: await join({ name: "Ana" }), Bo: await join({ name: "Bo" }) };
   await visit(owner, "/settings");
   await main(owner).getByRole("link", { name: /^Actions/ }).click();
-  await owner.getByRole("button", { name: /^Switch on.*Terraform Apply$/ }).click();
+  await owner.getByRole("button", { name: /^Turn on.*Terraform Apply$/ }).click();
   await expectNotice(owner, "Terraform Apply is on. Create a policy to require approval for it.");
   await axe(owner);
 
@@ -70,7 +70,7 @@ test("an action is defined, changed, archived and restored", { tag: "@also-witho
   await expectError(field(owner, "Key"), /Is required/);
   await expect(field(owner, "Verb")).toHaveValue("Change DNS records of");
   await field(owner, "Key").fill("dns.change");
-  if (hydrated) await expect(main(owner)).toContainText("Requests read: Change DNS records of api");
+  if (hydrated) await expect(main(owner)).toContainText("Request title: Change DNS records of api");
   await axe(owner);
   await owner.getByRole("button", { name: "Create action" }).click();
   await expectNotice(owner, "The action Dns Change was created.");
@@ -143,6 +143,6 @@ test("one of many actions is found in the policy editor", async ({ rest, owner, 
   const ana = await join({ name: "Ana" });
   await visit(ana, "/settings/actions");
   await expect(ana.getByRole("link", { name: "Job Run 17", exact: true })).toBeVisible();
-  await expect(ana.getByRole("button", { name: /^Switch on/ })).toHaveCount(0);
+  await expect(ana.getByRole("button", { name: /^Turn on/ })).toHaveCount(0);
   expect((await ana.goto("/settings/new-action"))?.status()).toBe(403);
 });

@@ -88,7 +88,7 @@ test("404 request not found", { tag: "@also-without-script" }, async ({ rest, ow
   await field(ana, "Comment").fill("Looks right.");
   await rest.post(`/requests/${id}/cancellation`, { comment: "Not needed any more" });
   await ana.getByRole("button", { name: "Approve", exact: true }).click();
-  await expect(ana.getByRole("alert")).toContainText("cancelled this request just now. What you typed is kept");
+  await expect(ana.getByRole("alert")).toContainText("cancelled this request just now. Your text is still here");
 
   const cancelled = await review(ana, id);
   expect(cancelled.status()).toBe(404);

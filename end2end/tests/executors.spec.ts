@@ -17,7 +17,7 @@ test("what is approved is handed to the executor once, which reports it", async 
   await owner.getByText("Run requests with a webhook").click();
   await field(owner, "URL").fill("https://[::1]/deploy");
   await owner.getByRole("button", { name: "Use this webhook" }).click();
-  await expectError(field(owner, "URL"), /may not be called/);
+  await expectError(field(owner, "URL"), /can't be called/);
   await axe(owner);
   await field(owner, "URL").fill(receiver.url);
   await owner.getByRole("button", { name: "Use this webhook" }).click();
@@ -62,7 +62,7 @@ test("what is approved is handed to the executor once, which reports it", async 
   expect(receiver.arrived).toHaveLength(1);
 
   await visit(owner, `/settings/projects/${project}`);
-  await expect(main(owner)).toContainText("Last executions");
+  await expect(main(owner)).toContainText("Recent executions");
   await axe(owner);
   const dialog = await ask(owner, owner.getByRole("button", { name: "Remove executor…" }), "Remove the executor?");
   await dialog.getByRole("button", { name: "Remove executor" }).click();

@@ -16,7 +16,7 @@ async function recoveryCodes(page: Page): Promise<string[]> {
   await expect(heading(page)).toHaveText("Your recovery codes");
   const codes = (await page.locator("pre.secret").innerText()).trim().split("\n");
   expect(codes).toHaveLength(10);
-  await page.getByRole("link", { name: "I saved them" }).click();
+  await page.getByRole("link", { name: "I've saved my codes" }).click();
   return codes;
 }
 
@@ -91,7 +91,7 @@ test("a second factor is renamed and removed", async ({ owner, visit }) => {
   await rename.getByRole("button", { name: "Rename" }).click();
   await owner.getByRole("button", { name: "Remove Old phone" }).click();
   await owner.getByRole("dialog", { name: "Remove Old phone?" }).getByRole("button", { name: "Remove" }).click();
-  await expectNotice(owner, "Removed. It no longer works.");
+  await expectNotice(owner, "Second factor removed.");
   await expect(owner.getByRole("button", { name: "Remove Old phone" })).toHaveCount(0);
 });
 

@@ -142,7 +142,7 @@ test("a new request keeps its payload", { tag: "@also-without-script" }, async (
   await owner.getByRole("combobox", { name: "Action" }).selectOption("release.deploy");
   await owner.getByRole("combobox", { name: "Environment" }).selectOption({ label: "api / staging" });
   await owner.getByRole("button", { name: "Open request" }).click();
-  await expectError(field(owner, "Payload"), /Is not JSON/);
+  await expectError(field(owner, "Payload"), /Invalid JSON/);
   await expect(owner.getByRole("combobox", { name: "Action" })).toHaveValue("release.deploy");
   await expect(owner.getByRole("combobox", { name: "Environment" }).locator("option:checked")).toHaveText("api / staging");
   await expect(field(owner, "Reason")).toHaveValue("Fix checkout");

@@ -25,7 +25,7 @@ test("a freeze waits for approval, takes effect with it, and blocks deployments"
   await visit(owner, `/settings/environments/${production}`);
   await field(owner, "Reason").fill("Quarter-end close");
   await owner.getByRole("button", { name: "Freeze production" }).click();
-  await expectNotice(owner, "This change waits for approval");
+  await expectNotice(owner, "This change is waiting for approval");
   await axe(owner);
   const link = main(owner).getByRole("link", { name: /^request #/ });
   const request = (await link.getAttribute("href")) ?? "";
@@ -40,7 +40,7 @@ test("a freeze waits for approval, takes effect with it, and blocks deployments"
   expect((await rest.call("POST", "/requests", deploy())).status).toBe(422);
 
   await owner.getByRole("button", { name: "Unfreeze production" }).click();
-  await expectNotice(owner, "This change waits for approval");
+  await expectNotice(owner, "This change is waiting for approval");
   await approve(bo, visit, (await main(owner).getByRole("link", { name: /^request #/ }).getAttribute("href")) ?? "");
   expect((await rest.call("POST", "/requests", deploy())).status).toBe(201);
 });
@@ -66,7 +66,7 @@ test("a change of bindings waits for approval and then takes effect", async ({ r
   const dialog = await ask(owner, row.getByRole("button", { name: "Unbind" }), "Unbind Deploys from api / production?");
   await field(dialog, "Reason").fill("The project moves away.");
   await dialog.getByRole("button", { name: "Unbind" }).click();
-  await expectNotice(owner, "This change waits for approval");
+  await expectNotice(owner, "This change is waiting for approval");
   await expect(row).toContainText("Enforced");
   const request = (await main(owner).getByRole("link", { name: /^request #/ }).getAttribute("href")) ?? "";
 
@@ -89,7 +89,7 @@ test("a new version of a policy waits for approval, and the approver sees what i
   await field(owner, "Approvals").fill("1");
   await field(owner, "Reason").fill("Two are too many.");
   await owner.getByRole("button", { name: "Save new version" }).click();
-  await expectNotice(owner, "This change waits for approval");
+  await expectNotice(owner, "This change is waiting for approval");
   await expect(card(owner, "Summary")).toContainText("2 approvals");
   await axe(owner);
   const link = main(owner).getByRole("link", { name: /^request #/ });
@@ -134,7 +134,7 @@ test("deleting a project waits for approval where a policy gates it", async ({ r
   const dialog = await ask(owner, owner.getByRole("button", { name: "Delete project…" }), "Delete the project Public API?");
   await field(dialog, "Reason").fill("Nobody calls it.");
   await dialog.getByRole("button", { name: "Delete project" }).click();
-  await expectNotice(owner, "This change waits for approval");
+  await expectNotice(owner, "This change is waiting for approval");
   await approve(bo, visit, (await main(owner).getByRole("link", { name: /^request #/ }).getAttribute("href")) ?? "");
   expect((await rest.call("GET", `/projects/${project}`)).status).toBe(404);
 });

@@ -270,7 +270,7 @@ test("a review that comes too late says who was faster, and keeps what was typed
 
   await field(ana, "Comment").fill("Ship it");
   await card(ana, "Your review").getByRole("button", { name: "Approve" }).click();
-  await expect(ana.getByRole("alert")).toContainText(/Bo rejected this request just now\. What you typed is kept/);
+  await expect(ana.getByRole("alert")).toContainText(/Bo rejected this request just now\. Your text is still here/);
   await expect(field(ana, "Add a comment")).toHaveValue("Ship it");
   await context.close();
 });

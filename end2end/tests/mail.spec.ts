@@ -24,7 +24,7 @@ test("one chooses what is mailed and when, and is mailed what waits", async ({ r
   await zone.fill("Europe/Berlin");
   await told.getByRole("combobox", { name: "No email from" }).selectOption("22:00");
   await cy.getByRole("button", { name: "Save notifications" }).click();
-  await expectError(told.getByRole("combobox", { name: "Until" }), /Is required where “No email from” is set\./);
+  await expectError(told.getByRole("combobox", { name: "Until" }), /Required when “No email from” is set\./);
   await axe(cy);
   await told.getByRole("combobox", { name: "Until" }).selectOption("22:00");
   await cy.getByRole("button", { name: "Save notifications" }).click();

@@ -44,6 +44,6 @@ test("an organization chooses how long it keeps payloads", async ({ owner, visit
   await axe(owner);
   await months.fill("12");
   await owner.getByRole("button", { name: "Save retention" }).click();
-  await expectNotice(owner, "The retention of payloads was saved.");
+  await expectNotice(owner, "Payload retention saved.");
   await expect(months).toHaveValue("12");
 });

@@ -30,7 +30,7 @@ test("one rejection closes the request, and it can be asked for again", async ({
   await expect(field(owner, "Payload")).toHaveValue("api 1.4.2");
   await field(owner, "Reason").fill("Fix checkout, on Monday");
   await owner.getByRole("button", { name: "Open request" }).click();
-  await expectNotice(owner, `You opened #${number + 1}. It is waiting for approval.`);
+  await expectNotice(owner, `You opened #${number + 1}. Waiting for approval.`);
   await expect(main(owner).getByRole("link", { name: `#${number}`, exact: true })).toHaveAttribute("href", `/approvals/${id}`);
 });
 
@@ -112,8 +112,8 @@ test("an approval can be taken back while the request is pending", async ({ rest
   await bo.getByRole("button", { name: "Approve", exact: true }).click();
   await expectNotice(bo, `You approved #${number}.`);
   await expect(main(bo)).toContainText("1 of 2");
-  await bo.getByRole("button", { name: "Take my approval back" }).click();
-  await expectNotice(bo, `You took back your approval of #${number}.`);
+  await bo.getByRole("button", { name: "Withdraw approval" }).click();
+  await expectNotice(bo, `You withdrew your approval of #${number}.`);
   await expect(main(bo)).toContainText("0 of 2");
   await expect(main(bo)).toContainText("withdrew their approval");
   await expect(bo.getByRole("button", { name: "Approve", exact: true })).toBeVisible();

@@ -60,7 +60,7 @@ test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-
   await visit(ana, "/account");
   await field(ana, "GitHub user name").fill("octocat");
   await ana.getByRole("button", { name: "Save names" }).click();
-  await expectNotice(ana, "Your names at GitHub and GitLab were saved.");
+  await expectNotice(ana, "GitHub and GitLab user names saved.");
   const second = await pipeline.post("/requests", deploy({ triggeredBy: "github:octocat" }));
   expect(second.requester.name).toBe("Ana");
 

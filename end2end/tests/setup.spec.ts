@@ -8,7 +8,7 @@ test.describe("the first start", () => {
 
   test("the printed address creates the organization and its owner, once", async ({ server, page, visit, axe }) => {
     await visit(page, "/");
-    await expect(main(page)).toContainText("Countersign is not set up yet");
+    await expect(main(page)).toContainText("Countersign isn't set up yet");
     await axe(page);
 
     const link = server.output().match(/http:\S+\/setup\/\S+/)?.[0] ?? "";

@@ -167,7 +167,7 @@ test.describe("a company", () => {
     await visit(fi, "/account");
     await field(fi, "Name of the passkey").fill("Laptop");
     await fi.getByRole("button", { name: "Add passkey" }).click();
-    await fi.getByRole("link", { name: "I saved them" }).click();
+    await fi.getByRole("link", { name: "I've saved my codes" }).click();
     await visit(fi, `/approvals/${id}`);
     await card(fi, "Your review").getByRole("button", { name: "Approve" }).click();
     await expectNotice(fi, "1 more approval needed");

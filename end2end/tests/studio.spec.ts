@@ -48,7 +48,7 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
   await expect(aside(owner)).toContainText("Saturday, Sunday");
   await expect(aside(owner)).toContainText("00:00 to 09:00 and 18:00 to 24:00");
   await expect(aside(owner)).toContainText("would also apply there if either days or hours were enough");
-  await expect(aside(owner)).toContainText("People can approve this.");
+  await expect(aside(owner)).toContainText("Enough people can approve this.");
   await expect(aside(owner)).toContainText("Some requests can't be approved");
   await expect(aside(owner)).toContainText("Requests from Ana can't be approved");
   await expect(aside(owner)).toContainText("Member of SRE");
@@ -254,7 +254,7 @@ test("a reason that a policy requires is asked for at its field", { tag: "@also-
     await expect(field(owner, "Reason")).not.toHaveAccessibleDescription(/requires a reason/);
   }
   await owner.getByRole("button", { name: "Save new version" }).click();
-  await expect(owner.getByText("This change waits for approval")).toBeVisible();
+  await expect(owner.getByText("This change is waiting for approval")).toBeVisible();
 });
 
 test("a request says when the next reminder comes", async ({ rest, owner, visit }) => {

@@ -35,7 +35,7 @@ test("a webhook is made, tested, rotated, disabled by its receiver, enabled and 
 
   await expect(owner.getByRole("alert")).toContainText("Fix 2 fields to continue");
   await expectError(field(owner, "Name"), /required/i);
-  await expectError(field(owner, "URL"), /may not be called: it is a loopback address/);
+  await expectError(field(owner, "URL"), /can't be called: it is a loopback address/);
   await expect(field(owner, "URL")).toHaveValue("https://[::1]/latest");
   await expect(events.getByRole("checkbox", { checked: true })).toHaveCount(5);
   await axe(owner);
@@ -82,7 +82,7 @@ test("a webhook is made, tested, rotated, disabled by its receiver, enabled and 
   await visit(owner, webhook);
   await owner.getByRole("button", { name: "Send a test" }).click();
   const given = await receiver.wait(4);
-  await tells("Given up");
+  await tells("Failed");
   await visit(owner, webhook);
   await expect(main(owner)).toContainText("Countersign disabled this webhook");
   await expect(owner.getByRole("button", { name: "Send a test" })).toHaveCount(0);
@@ -91,11 +91,11 @@ test("a webhook is made, tested, rotated, disabled by its receiver, enabled and 
   await owner.getByRole("checkbox", { name: /^Enabled/ }).check();
   await owner.getByRole("button", { name: "Save webhook" }).click();
   await expectNotice(owner, "The webhook Pipeline was saved.");
-  await owner.getByRole("link", { name: "Given up 1" }).click();
+  await owner.getByRole("link", { name: "Failed 1" }).click();
   await expect(owner).toHaveURL(/state=dead/);
   await expect(main(owner).getByRole("table").getByRole("link", { name: "Test" })).toHaveCount(1);
   await owner.getByRole("button", { name: "Retry all" }).click();
-  await expectNotice(owner, "1 delivery is on the way again.");
+  await expectNotice(owner, "Resending 1 delivery.");
   expect((await receiver.wait(5)).id).toBe(given.id);
   await visit(owner, "/settings/webhooks");
   await expect(main(owner)).toContainText("Delivered");

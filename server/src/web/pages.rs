@@ -91,7 +91,7 @@ pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
         .or_else(|| panic.downcast_ref::<&str>().copied())
         .unwrap_or_default();
     tracing::error!(said, "a handler panicked");
-    (StatusCode::INTERNAL_SERVER_ERROR, "Something went wrong on our side. It has been logged. Please try again.\n")
+    (StatusCode::INTERNAL_SERVER_ERROR, "Something went wrong on our side. We logged the error. Please try again.\n")
         .into_response()
 }
 

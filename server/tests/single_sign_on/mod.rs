@@ -138,7 +138,7 @@ async fn an_answer_that_cannot_be_trusted_is_refused_in_words_and_creates_nothin
         let refused = log_in(&site, &provider, &browser, |claims| claims[claim] = wrong.clone()).await;
         assert_eq!(location(&refused), "/login?next=%2F", "{claim}");
         let page = browser.get("/login").await.text();
-        assert!(page.contains("You are not logged in") && page.contains(says), "{claim} {wrong}: {page}");
+        assert!(page.contains("Login failed") && page.contains(says), "{claim} {wrong}: {page}");
         assert_eq!(organization(&browser).await, None);
     }
 

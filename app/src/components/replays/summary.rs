@@ -68,7 +68,7 @@ fn wait(newly: u64, waiting: Option<WaitingView>) -> String {
     let told = |seconds: i64| length_in_words(TimeDelta::seconds(seconds));
     t!(
         replay.estimate,
-        decisions = waiting.decisions,
+        count = waiting.decisions,
         median = told(waiting.median_seconds),
         slow = told(waiting.p90_seconds),
         requests = t!(replay.estimate_requests, count = newly),

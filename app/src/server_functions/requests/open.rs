@@ -141,7 +141,7 @@ mod tests {
         assert_eq!(text.text.as_deref(), Some("a: 1\nb: 2\n"));
         let json = payload("application/json", "\u{feff}{\"id\": 900719925474099301}", "").unwrap().unwrap();
         assert_eq!(json.json.unwrap().as_str(), "{\"id\":900719925474099301}");
-        assert!(payload("application/json", "{", "").unwrap_err().errors["payload.text"].starts_with("Is not JSON"));
+        assert!(payload("application/json", "{", "").unwrap_err().errors["payload.text"].starts_with("Invalid JSON"));
         let twice = payload("application/json", "{\"a\": {\"b\": 1, \"b\": 2}}", "").unwrap_err();
         assert_eq!(twice.errors["payload.text"], "The key a.b appears twice. Keep one of them.");
     }

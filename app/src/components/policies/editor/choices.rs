@@ -173,7 +173,7 @@ pub(super) fn protected(selected: &str, known: &Actions) -> Vec<Choice> {
 
 /// The days of the week, short.
 pub(super) fn weekdays() -> Vec<Choice> {
-    Weekday::ALL.into_iter().map(|day| Choice::new(day.word(), &day.title()[..3])).collect()
+    Weekday::ALL.into_iter().map(|day| Choice::new(day.word(), day.short_title())).collect()
 }
 
 #[cfg(test)]
@@ -205,7 +205,7 @@ mod tests {
         let only =
             |key: &str| PolicyBody { actions: vec![key.to_owned()], ..governance::samples::production_gate_body() };
         assert_eq!(choice(except(&["break_glass.initiate", "environment.policy_update"])), ["Every action"]);
-        assert_eq!(choice(except(&[])), ["Every action, also break-glass and policy changes"]);
+        assert_eq!(choice(except(&[])), ["Every action, including break-glass and policy changes"]);
         assert_eq!(choice(except(&["cluster.scale"])), ["Every action except cluster scale changes"]);
         assert_eq!(choice(only("release.deploy")), ["Deployments"]);
         assert_eq!(choice(only("cluster.scale")), ["Chosen actions"]);

@@ -160,6 +160,7 @@ test("a policy that would lock its owner out is bound only after that is typed",
   await axe(owner);
   await bind.click();
   await expect(main(owner)).toContainText("This could lock you out");
+  await expect(main(owner)).not.toContainText("The policy wasn't bound");
   await field(owner, "Type “I understand” to do it anyway").fill("I understand");
   await bind.click();
   await expectNotice(owner, "Bound.");

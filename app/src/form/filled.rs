@@ -59,9 +59,10 @@ impl Filled {
     }
 
     /// Everything that is wrong, for the head of the form: each field (the id of its control) with its label and
-    /// message, in the order of `labels`; or the refusal itself, where no field is to blame.
+    /// message, in the order of `labels`; or the refusal itself, where no field is to blame. A change that only
+    /// waits to be confirmed has no problems: its form shows [`Filled::impact`].
     pub fn problems(&self, labels: &[(&str, &str)]) -> Vec<(String, String)> {
-        let Some(refused) = &self.refused else { return Vec::new() };
+        let Some(refused) = self.refused.as_ref().filter(|refused| refused.impact.is_none()) else { return Vec::new() };
         let place = |field: &str| labels.iter().position(|(name, _)| *name == field).unwrap_or(labels.len());
         let mut fields: Vec<_> = refused.errors.iter().collect();
         fields.sort_by_key(|(field, _)| place(field));
@@ -124,5 +125,12 @@ mod tests {
         form.refused = Some(Refused::new(409, "Already bound there."));
         assert_eq!(form.problems(&labels), [(String::new(), "Already bound there.".to_owned())]);
         assert!(Filled::default().problems(&labels).is_empty());
+    }
+
+    #[test]
+    fn a_change_that_waits_to_be_confirmed_has_no_problems() {
+        let refused = Refused { impact: Some(Box::default()), ..Refused::new(409, "Confirm it.") };
+        let form = Filled { refused: Some(refused), ..Filled::default() };
+        assert!(form.problems(&[]).is_empty() && form.impact().is_some());
     }
 }

@@ -31,7 +31,7 @@ pub fn LockedOut(
             .map(|policy| view! { <li><strong>{policy.name}</strong>": "{capital(&policy.reasons.join("; "))}"."</li> })
             .collect();
         view! {
-            <Notice tone=Tone::Warn title="This could lock you out">
+            <Notice tone=Tone::Warn live=true title="This could lock you out">
                 <ul>{stuck}</ul>
                 <p>"Add someone who can approve first, or leave these actions out of the policy."</p>
             </Notice>
@@ -110,6 +110,7 @@ mod tests {
         let asked = html(refused(&[("mode", "enforce")]));
         assert!(asked.contains("No one could start break-glass until more people can approve"), "{asked}");
         assert!(asked.contains(r#"name="understood""#) && !asked.contains("aria-invalid"), "{asked}");
+        assert!(asked.contains("autofocus"), "the question takes the focus: {asked}");
         assert!(!html(Filled::default()).contains("understood"));
         assert_eq!(understood(seen, " i understand "), seen);
         assert_eq!(understood(seen, ""), None);

@@ -10,8 +10,11 @@ use crate::kit::{Button, Checkbox, ErrorSummary, Form, FormFooter, Glyph, Notice
 /// How many policies, and how many requests, are listed before "and 3 more".
 const LISTED: usize = 10;
 
+/// Ends a preview that comes back in place of the change.
+const NOT_CHANGED_YET: &str = "Nothing has changed yet. Confirm to continue.";
+
 /// What stands above the list.
-fn title(impact: &Impact) -> String {
+fn heading(impact: &Impact) -> String {
     if impact.blocks() || impact.members.is_empty() {
         "This change will block some approvals".to_owned()
     } else {
@@ -60,11 +63,12 @@ pub fn ConfirmImpact(
     impact: Option<Impact>,
 ) -> impl IntoView {
     impact.map(|impact| {
-        let (seen, title) = (impact.digest().to_string(), title(&impact));
+        let (seen, title) = (impact.digest().to_string(), heading(&impact));
         let label = if impact.blocks() { "Make this change anyway" } else { "Make this change" };
         view! {
-            <Notice tone=Tone::Warn title>
+            <Notice tone=Tone::Warn live=true title>
                 <ImpactList impact />
+                <p>{NOT_CHANGED_YET}</p>
             </Notice>
             <Checkbox name="confirmed" value=seen label />
         }
@@ -79,7 +83,7 @@ pub fn ForewarnedOf(
     impact: Impact,
 ) -> impl IntoView {
     (!impact.is_empty()).then(|| {
-        let (seen, title) = (impact.digest().to_string(), title(&impact));
+        let (seen, title) = (impact.digest().to_string(), heading(&impact));
         view! {
             <Notice tone=Tone::Warn title>
                 <ImpactList impact />
@@ -89,7 +93,7 @@ pub fn ForewarnedOf(
     })
 }
 
-/// A step that was refused: why, and where it only waits to be confirmed, the button that does so.
+/// A step that came back: why it was refused, or its preview with the button that confirms it.
 #[component]
 pub fn RefusedStep(
     /// The form that came back.
@@ -104,15 +108,15 @@ pub fn RefusedStep(
     #[prop(into)]
     target: String,
 ) -> impl IntoView {
-    let impact = form.impact();
+    let preview = form.impact().map(|impact| (heading(&impact), impact));
     view! {
         <ErrorSummary title errors=form.problems(&[]) />
-        {impact.map(|impact| {
+        {preview.map(|(title, impact)| {
             let seen = impact.digest().to_string();
-            let title = if impact.blocks() { "What it blocks" } else { "What it changes" };
             view! {
-                <Notice tone=Tone::Warn title>
+                <Notice tone=Tone::Warn live=true title>
                     <ImpactList impact />
+                    <p>{NOT_CHANGED_YET}</p>
                     <Form action>
                         <input type="hidden" name="id" value=target />
                         <input type="hidden" name="confirmed" value=seen />
@@ -170,6 +174,7 @@ mod tests {
         let impact = Some(Impact { members: vec![member], ..Impact::default() });
         let html = Owner::new().with(|| view! { <ConfirmImpact impact /> }.to_html().replace("<!>", ""));
         assert!(html.contains("This change will update 1 member") && !html.contains("block some"), "{html}");
+        assert!(html.contains(NOT_CHANGED_YET) && html.contains("autofocus"), "{html}");
         assert!(html.contains(">Ana</a>: joins SRE; loses the org role lead."), "{html}");
     }
 
@@ -192,5 +197,7 @@ mod tests {
         assert!(!step(Refused::new(409, "Last owner.")).contains("Do it anyway"));
         let html = step(Refused { impact: Some(Box::new(impact(1))), ..Refused::new(409, "Confirm it.") });
         assert!(html.contains("Do it anyway") && html.contains("value=\"7\""), "{html}");
+        assert!(html.contains("This change will block some approvals") && html.contains("autofocus"), "{html}");
+        assert!(!html.contains("Not done") && !html.contains("role=\"alert\""), "a preview is no error: {html}");
     }
 }

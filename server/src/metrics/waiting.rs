@@ -54,8 +54,17 @@ fn one(value: u64) -> Vec<(Labels, u64)> {
     vec![(Labels::new(), value)]
 }
 
+/// Groups that share a name also get the label `id`, or one would overwrite the other.
 fn waits_by(label: &'static str, groups: &[GroupView]) -> Vec<(Labels, u64)> {
-    groups.iter().flat_map(|group| waits(&group.waits, &[(label, group.of.name.clone())])).collect()
+    let mut values = Vec::new();
+    for group in groups {
+        let mut labels = vec![(label, group.of.name.clone())];
+        if groups.iter().any(|other| other.of.name == group.of.name && other.of.id != group.of.id) {
+            labels.push(("id", group.of.id.to_string()));
+        }
+        values.extend(waits(&group.waits, &labels));
+    }
+    values
 }
 
 fn waits(waits: &WaitsView, of: &[(&'static str, String)]) -> Vec<(Labels, u64)> {
@@ -129,5 +138,25 @@ mod tests {
         Waiting::register(&mut registry).families[0].get_or_create(&labels).set(value.try_into().unwrap());
         prometheus_client::encoding::text::encode(&mut text, &registry).unwrap();
         assert!(text.contains(r#"{team="A\\\"B\"",until="decision",quantile="0.5"} 60"#), "{text}");
+    }
+
+    #[test]
+    fn groups_with_one_name_keep_their_own_values() {
+        let id = uuid::Uuid::from_u128;
+        let group = |number: u128, name: &str, seconds: u64| {
+            let decision = Some(LengthView { median_seconds: seconds, p90_seconds: seconds });
+            GroupView { of: Ref::new(id(number), name), waits: WaitsView { decided: 1, first_review: None, decision } }
+        };
+        let (mut registry, mut text) = (Registry::default(), String::new());
+        let waiting = Waiting::register(&mut registry);
+        for (labels, value) in waits_by("project", &[group(1, "api", 10), group(2, "api", 20), group(3, "web", 30)]) {
+            waiting.families[0].get_or_create(&labels).set(value.try_into().unwrap());
+        }
+        prometheus_client::encoding::text::encode(&mut text, &registry).unwrap();
+        for (number, seconds) in [(1, 10), (2, 20)] {
+            let line = format!(r#"{{project="api",id="{}",until="decision",quantile="0.5"}} {seconds}"#, id(number));
+            assert!(text.contains(&line), "{line} in {text}");
+        }
+        assert!(text.contains(r#"{project="web",until="decision",quantile="0.5"} 30"#), "{text}");
     }
 }

@@ -11,5 +11,5 @@ pub use histogram::Histogram;
 pub use period::{Period, Span};
 pub use story::{End, Ended, STORY, Told};
 
-/// An approval within so many seconds of the request is too quick to have read much.
+/// An approval is quick within so many seconds after its request was created. When the approver viewed it isn't known.
 pub const QUICK_SECONDS: u64 = 10;

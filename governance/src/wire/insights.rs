@@ -35,7 +35,7 @@ pub struct InsightsView {
     pub projects: Vec<GroupView>,
     /// Pending requests by age.
     pub pending: Vec<AgeView>,
-    /// Members who approved several requests within 10 seconds.
+    /// Members who approved several requests within 10 seconds of their creation. Reading time isn't measured.
     pub quick: Vec<QuickView>,
     /// Members who approved most of each other's requests.
     pub pairs: Vec<PairView>,
@@ -118,9 +118,9 @@ pub struct AgeView {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct QuickView {
     pub member: Ref,
-    /// Approvals within 10 seconds of the request.
+    /// Approvals within 10 seconds after the request was created.
     pub quick: u64,
-    /// All their approvals.
+    /// All their approvals of other people's requests that ended as approved.
     pub approvals: u64,
 }
 

@@ -73,7 +73,7 @@ struct Filter {
     team: Option<Uuid>,
     /// Requests of this project, by id.
     project: Option<Uuid>,
-    /// Requests that this member approved within 10 seconds, by id.
+    /// Requests that this member approved within 10 seconds of their creation, by id.
     quick_approver: Option<Uuid>,
     /// Only requests that waited at least this many seconds for their decision.
     at_least: Option<u64>,

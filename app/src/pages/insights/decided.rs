@@ -1,6 +1,6 @@
 //! `/insights/requests`: the requests behind a figure.
 
-use governance::insights::{Period, Span};
+use governance::insights::{Period, QUICK_SECONDS, Span};
 use governance::wire::Page;
 use governance::wire::insights::DecidedView;
 use leptos::prelude::*;
@@ -116,11 +116,13 @@ fn show(data: Decided) -> impl IntoView {
 /// Which requests these are, in words.
 fn describe(filter: &RequestFilter, span: Span) -> String {
     let whose = match filter.part {
-        None => "",
-        Some(Part::Policy(_)) => ", for one policy",
-        Some(Part::Team(_)) => ", reviewed by one team",
-        Some(Part::Project(_)) => ", in one project",
-        Some(Part::QuickApprover(_)) => ", approved by one person within seconds",
+        None => String::new(),
+        Some(Part::Policy(_)) => ", for one policy".to_owned(),
+        Some(Part::Team(_)) => ", reviewed by one team".to_owned(),
+        Some(Part::Project(_)) => ", in one project".to_owned(),
+        Some(Part::QuickApprover(_)) => {
+            format!(", approved by one person within {QUICK_SECONDS} seconds of being created")
+        }
     };
     let slow = filter.at_least.map(|seconds| format!(", decided after {} or more", short(seconds)));
     format!("{}{whose}{}", in_words(span), slow.unwrap_or_default())

@@ -53,8 +53,12 @@ pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) 
         let name = visible(&one.member.name).0;
         view! { <li><span dir="auto">{name}</span> ": " <a class="link" href=href>{says}</a></li> }.into_any()
     });
-    let quick = section("Approved within seconds", quick.collect());
-    let pairs = section("Approve each other’s requests", pairs.into_iter().map(pair).collect());
+    let quick = section(
+        "Approved within seconds",
+        Some("Counted from when the request was created. Reading time isn't measured."),
+        quick.collect(),
+    );
+    let pairs = section("Approve each other’s requests", None, pairs.into_iter().map(pair).collect());
     view! {
         <Card
             title="Worth a look"
@@ -78,11 +82,12 @@ fn pair(pair: PairView) -> AnyView {
 }
 
 /// Some lines below a title, if there are any.
-fn section(title: &'static str, items: Vec<AnyView>) -> Option<AnyView> {
+fn section(title: &'static str, note: Option<&'static str>, items: Vec<AnyView>) -> Option<AnyView> {
     (!items.is_empty()).then(|| {
         view! {
             <div class="section">
                 <h3 class="chart-title">{title}</h3>
+                {note.map(|note| view! { <p class="text-sm text-muted">{note}</p> })}
                 <ul class="grid gap-1">{items}</ul>
             </div>
         }
@@ -127,4 +132,24 @@ pub(super) fn Unused(policies: Vec<Ref>) -> impl IntoView {
             </Card>
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use governance::insights::Period;
+    use uuid::Uuid;
+
+    use super::*;
+
+    fn patterns(quick: Vec<QuickView>, pairs: Vec<PairView>) -> String {
+        let span = Period::Week.until("2026-12-07".parse().unwrap());
+        Owner::new().with(|| view! { <Patterns quick pairs span /> }.to_html()).replace("&amp;", "&")
+    }
+
+    #[test]
+    fn quick_approvals_say_what_is_measured() {
+        let quick = QuickView { member: Ref::new(Uuid::nil(), "Bo"), quick: 3, approvals: 4 };
+        let html = patterns(vec![quick], Vec::new());
+        assert!(html.contains("Counted from when the request was created."), "{html}");
+    }
 }

@@ -65,6 +65,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/insights?period=week&until=2020-01-31",
       "/insights/requests",
       "/insights/requests?atLeast=60",
+      "/insights/requests?expired=true",
     ];
   },
   "policies and resources": async (page) => {

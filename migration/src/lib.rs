@@ -57,6 +57,7 @@ mod m0039_erasure;
 mod m0040_event_references;
 mod m0041_scim;
 mod m0042_request_lookups;
+mod m0043_insight_lists;
 
 /// All migrations, in their order. [`up`] runs them in one transaction: some lift what keeps the log append-only
 /// until they are done.
@@ -109,6 +110,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0040_event_references::Migration),
             Box::new(m0041_scim::Migration),
             Box::new(m0042_request_lookups::Migration),
+            Box::new(m0043_insight_lists::Migration),
         ]
     }
 }

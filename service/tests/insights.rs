@@ -5,7 +5,7 @@ use crate::inbox_plans::{plan, scans, sorts};
 use crate::support::{Cast, World, field, no, world_with_cast};
 use chrono::{Days, TimeDelta};
 use governance::ids::RequestId;
-use governance::insights::Period;
+use governance::insights::{Age, Period};
 use governance::policy::PolicyBody;
 use governance::policy::draft::QuorumBody;
 use governance::request::Verdict;
@@ -13,11 +13,11 @@ use governance::samples::{noon, production_gate_body};
 use governance::wire::insights::InsightsView;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
-use sea_orm::{ConnectionTrait, DatabaseBackend, EntityTrait, QueryTrait, Set};
+use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, QueryTrait, Set};
 use service::insights::{self, Compared, Part, RequestFilter, upkeep};
 use service::page::Seek;
 use service::store::entities::insight_requests;
-use service::store::insights::{Place, Which, select_requests};
+use service::store::insights::{Place, Which, expired_part, pair_part, select_requests};
 use service::{Caller, bindings, policies, requests};
 use uuid::Uuid;
 
@@ -149,6 +149,62 @@ async fn patterns_lead_to_their_requests_too() {
     let filter = RequestFilter { part, ..RequestFilter::default() };
     let found = insights::requests(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap();
     assert_eq!(found.items.len(), 3);
+}
+
+#[tokio::test]
+async fn expired_requests_and_pairs_are_listed_for_their_days_also_after_an_upgrade() {
+    let (world, cast) = gated().await;
+    let (ana, bo) = (cast.ana.member, cast.bo.member);
+    let expired = open(&world, &cast.el).await;
+    decided(&world, &cast.ana, &cast.bo, Verdict::Approve, 1).await;
+    world.clock.advance(TimeDelta::days(60));
+    requests::upkeep::run(&world.system).await.unwrap();
+    decided(&world, &cast.ana, &cast.bo, Verdict::Approve, 1).await;
+    decided(&world, &cast.ana, &cast.bo, Verdict::Reject, 1).await;
+    decided(&world, &cast.el, &cast.bo, Verdict::Approve, 1).await;
+    upkeep::run(&world.system).await.unwrap();
+
+    let listed = async |part: Part, from: Option<chrono::NaiveDate>, until: Option<chrono::NaiveDate>| {
+        let filter = RequestFilter { from, until, part: Some(part), at_least: None };
+        let page = insights::requests(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap();
+        page.items.iter().map(|request| request.id).collect::<Vec<_>>()
+    };
+    let (first, pair) = (Some(noon().date_naive()), Part::Pair { requester: ana, approver: bo });
+    assert_eq!(listed(Part::Expired, first, None).await, [expired], "approvals that expire were decided");
+    assert!(listed(Part::Expired, first, first).await.is_empty());
+    assert_eq!((listed(pair, None, None).await.len(), listed(pair, first, None).await.len()), (1, 2));
+    assert!(listed(Part::Pair { requester: bo, approver: ana }, first, None).await.is_empty());
+
+    // An earlier release counted the same requests without these rows.
+    let before = month(&world, &cast.di).await;
+    let tx = world.system.store.write().await.unwrap();
+    let added = insight_requests::Column::PartId.is_in([expired_part(), pair_part(ana, bo)]);
+    insight_requests::Entity::delete_many().filter(added).exec(&*tx).await.unwrap();
+    tx.commit().await.unwrap();
+    world.migrate_again_since("m0043_insight_lists").await;
+    assert!(upkeep::run(&world.system).await.unwrap());
+    assert_eq!(listed(Part::Expired, first, None).await, [expired]);
+    assert_eq!(listed(pair, first, None).await.len(), 2);
+    assert_eq!(month(&world, &cast.di).await, before, "nothing counts twice");
+}
+
+#[tokio::test]
+async fn each_age_lists_exactly_the_requests_that_it_counts() {
+    let (world, cast) = gated().await;
+    // They end up exactly 4 hours, exactly 1 hour, and 59 minutes old.
+    for minutes in [180, 1, 59] {
+        open(&world, &cast.el).await;
+        world.clock.advance(TimeDelta::minutes(minutes));
+    }
+    let counts: Vec<u64> = month(&world, &cast.di).await.pending.iter().map(|age| age.count).collect();
+    assert_eq!(counts, [1, 1, 1, 0, 0]);
+    let expected: [&[u64]; 5] = [&[3], &[2], &[1], &[], &[]];
+    for (age, numbers) in Age::ALL.into_iter().zip(expected) {
+        let filter =
+            requests::Filter { status: Some(requests::Status::Pending), age: Some(age), ..requests::Filter::default() };
+        let page = requests::list(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap();
+        assert_eq!(page.items.iter().map(|request| request.number).collect::<Vec<_>>(), numbers, "{age:?}");
+    }
 }
 
 #[tokio::test]

@@ -1,11 +1,13 @@
 //! What is counted of decided requests: how long they waited, and who decided. From days of such counts, figures of any
 //! period are made, however many requests there were.
 
+mod age;
 mod counts;
 mod histogram;
 mod period;
 mod story;
 
+pub use age::{Age, OpenedBetween};
 pub use counts::{Counts, Pair, Person, Quick, Waits, approvals, teams};
 pub use histogram::Histogram;
 pub use period::{Period, Span};

@@ -156,7 +156,7 @@ pub struct BreakGlassFigures {
     pub overdue_reviews: u64,
 }
 
-/// A decided request behind a figure.
+/// A request behind a figure. For an expired request, its expiry counts as the decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]

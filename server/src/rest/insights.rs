@@ -56,7 +56,8 @@ struct Exported {
     bom: bool,
 }
 
-/// Filters of the list. At most one of `policy`, `team`, `project` and `quickApprover`.
+/// Filters of the list. At most one of `policy`, `team`, `project`, `quickApprover`, `expired`, and `requester` with
+/// `approver`.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -75,6 +76,14 @@ struct Filter {
     project: Option<Uuid>,
     /// Requests that this member approved within 10 seconds of their creation, by id.
     quick_approver: Option<Uuid>,
+    /// Approved requests of this member, by id. Needs `approver`.
+    requester: Option<Uuid>,
+    /// Approved requests that this member approved, by id. Needs `requester`.
+    approver: Option<Uuid>,
+    /// List requests that expired before anyone decided, in place of decided ones.
+    #[serde(default)]
+    #[param(required = false)]
+    expired: bool,
     /// Only requests that waited at least this many seconds for their decision.
     at_least: Option<u64>,
     /// The `next` of the previous page.
@@ -137,16 +146,29 @@ async fn list(
     Authenticated(caller): Authenticated,
     Query(filter): Query<Filter>,
 ) -> Result<Json<Page<DecidedView>>, Problem> {
+    let pair = match (filter.requester, filter.approver) {
+        (Some(requester), Some(approver)) => {
+            Some(Part::Pair { requester: requester.into(), approver: approver.into() })
+        }
+        (Some(_), None) => return Err(Problem::field("approver", "is required with `requester`")),
+        (None, Some(_)) => return Err(Problem::field("requester", "is required with `approver`")),
+        (None, None) => None,
+    };
     let parts = [
         filter.policy.map(|id| Part::Policy(id.into())),
         filter.team.map(|id| Part::Team(id.into())),
         filter.project.map(|id| Part::Project(id.into())),
         filter.quick_approver.map(|id| Part::QuickApprover(id.into())),
+        pair,
+        filter.expired.then_some(Part::Expired),
     ];
     let mut parts = parts.into_iter().flatten();
     let part = parts.next();
     if parts.next().is_some() {
-        return Err(Problem::field("policy", "can't be combined with `team`, `project` or `quickApprover`"));
+        return Err(Problem::field(
+            "policy",
+            "can't be combined with `team`, `project`, `quickApprover`, `requester` or `expired`",
+        ));
     }
     let wanted = RequestFilter { from: filter.from, until: filter.until, part, at_least: filter.at_least };
     let seek = seek(filter.after, filter.limit)?;

@@ -17,7 +17,7 @@ use crate::store::{Tx, facts, organizations};
 use crate::{Caller, Error, System};
 use chrono::{Days, NaiveDate, TimeDelta};
 use governance::ids::{MemberId, OrganizationId};
-use governance::insights::{Counts, End, Histogram, Pair, Period, Quick, Span, Waits};
+use governance::insights::{Age, Counts, End, Histogram, Pair, Period, Quick, Span, Waits};
 use governance::time::start_of_day;
 use governance::wire::Ref;
 use governance::wire::insights::{
@@ -33,9 +33,6 @@ const LISTED: usize = 50;
 
 /// How many people and pairs are listed.
 const PATTERNS: usize = 20;
-
-/// The ages by which pending requests are told apart, in hours.
-const AGES: [u64; 5] = [0, 1, 4, 24, 7 * 24];
 
 /// How many events may be uncounted without a word: the worker is about to count them.
 const BEHIND: i64 = 1_000;
@@ -154,22 +151,18 @@ async fn projects(tx: &Tx, organization: OrganizationId, total: &Counts) -> Resu
 
 /// How many requests are pending, by age.
 async fn pending(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<Vec<AgeView>, Error> {
-    let mut counts = [0; AGES.len()];
+    let ranges = Age::ALL.map(|age| age.opened(now));
+    let mut counts = [0; Age::ALL.len()];
     look(tx, organization, |all| {
         for request in all.iter().filter(|request| request.is(StateName::Pending, now)) {
-            let hours = u64::try_from((now - request.opened_at).num_hours()).unwrap_or_default();
-            let age = AGES.iter().rposition(|from| *from <= hours).unwrap_or_default();
+            let age = ranges.iter().position(|range| range.contains(request.opened_at)).unwrap_or_default();
             counts[age] += 1;
         }
     })
     .await?;
-    let ages = AGES.iter().zip(AGES.iter().skip(1).map(Some).chain([None])).zip(counts);
-    let age = |((from, until), count): ((&u64, Option<&u64>), u64)| AgeView {
-        from_seconds: from * 3600,
-        until_seconds: until.map(|until| until * 3600),
-        count,
-    };
-    Ok(ages.map(age).collect())
+    let view =
+        |(age, count): (Age, u64)| AgeView { from_seconds: age.min_seconds(), until_seconds: age.max_seconds(), count };
+    Ok(Age::ALL.into_iter().zip(counts).map(view).collect())
 }
 
 fn quick_view(quick: Quick, roster: &Roster) -> QuickView {
@@ -222,5 +215,7 @@ fn part_id(part: Option<Part>, organization: OrganizationId) -> Uuid {
         Some(Part::Team(id)) => id.0,
         Some(Part::Project(id)) => id.0,
         Some(Part::QuickApprover(id)) => id.0,
+        Some(Part::Pair { requester, approver }) => stored::pair_part(requester, approver),
+        Some(Part::Expired) => stored::expired_part(),
     }
 }

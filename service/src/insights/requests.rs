@@ -21,6 +21,13 @@ pub enum Part {
     Project(ProjectId),
     /// This member approved them within seconds.
     QuickApprover(MemberId),
+    /// Approved requests of one member that the other one approved.
+    Pair {
+        requester: MemberId,
+        approver: MemberId,
+    },
+    /// They expired before anyone decided. No other part has these.
+    Expired,
 }
 
 /// What to look for.
@@ -30,13 +37,13 @@ pub struct RequestFilter {
     pub from: Option<NaiveDate>,
     /// The last day; today when absent.
     pub until: Option<NaiveDate>,
-    /// All requests when absent.
+    /// All decided requests when absent.
     pub part: Option<Part>,
     /// Only those that waited at least so many seconds for their decision.
     pub at_least: Option<u64>,
 }
 
-/// Decided requests, the latest day first. Needs `audit.read`.
+/// Decided or expired requests, the latest day first. Needs `audit.read`.
 ///
 /// # Errors
 /// A missing permission; [`Error::Invalid`] for days that are none, or a cursor.

@@ -4,6 +4,7 @@ use crate::Caller;
 use crate::store::search::{Criteria, Order, States, Text};
 use governance::action::{ActionType, Actions};
 use governance::ids::TemplateId;
+use governance::insights::Age;
 use governance::request::{STALE_AFTER, StateName};
 use governance::resources::{Directory, Environment};
 use governance::{Facts, Place, Roster, Timestamp, names};
@@ -63,6 +64,8 @@ pub struct Filter {
     /// By id or name.
     pub policy: Option<String>,
     pub stale: bool,
+    /// Only requests of this age. Use it with [`Status::Pending`].
+    pub age: Option<Age>,
     /// The one with this number.
     pub number: Option<u64>,
     /// A number, or a part of the reason, the action, the target or the requester's name.
@@ -82,6 +85,7 @@ impl Filter {
             kind: self.kind,
             number: self.number,
             stale_before: self.stale.then(|| now - STALE_AFTER),
+            opened: self.age.map(|age| age.opened(now)).unwrap_or_default(),
             ..Criteria::default()
         };
         criteria.requester = match self.requester.as_deref() {

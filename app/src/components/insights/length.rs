@@ -1,5 +1,7 @@
 //! Lengths of time where there is little room.
 
+use governance::insights::Age;
+
 /// The units, in seconds.
 const UNITS: [(u64, &str); 4] = [(24 * 3600, "d"), (3600, "h"), (60, "min"), (1, "s")];
 
@@ -19,6 +21,15 @@ pub fn short(seconds: u64) -> String {
         (count > 0).then(|| format!("{count} {word}"))
     });
     parts.collect::<Vec<_>>().join(" ")
+}
+
+/// A range of ages: "1 h to 4 h".
+pub fn age_range(age: Age) -> String {
+    match (age.min_seconds(), age.max_seconds()) {
+        (0, Some(until)) => format!("Less than {}", short(until)),
+        (from, Some(until)) => format!("{} to {}", short(from), short(until)),
+        (from, None) => format!("{} or more", short(from)),
+    }
 }
 
 #[cfg(test)]

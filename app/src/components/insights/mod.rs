@@ -7,5 +7,5 @@ mod waits;
 
 pub use bar::{Bar, Legend};
 pub use chart::{Chart, Step};
-pub use length::short;
+pub use length::{age_range, short};
 pub use waits::{GroupTable, StepTable};

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use governance::StateName;
 use governance::action::ActionType;
+use governance::insights::Age;
 use governance::letters::capital;
 use governance::names;
 use governance::wire::Ref;
@@ -12,6 +13,7 @@ use leptos::prelude::*;
 use service::requests::Order;
 
 use super::filters::{Wanted, field};
+use crate::components::insights::age_range;
 use crate::components::requests::marks::state_mark;
 use crate::components::requests::visible::visible;
 use crate::kit::{ActiveFilter, Button, Checkbox, Choice, FilterFold, Glyph, SearchInput, Select};
@@ -55,6 +57,9 @@ impl Choices {
         let accounts = self.service_accounts.iter().map(of_service_account);
         let members = [me].into_iter().chain(self.members.into_iter().map(member)).chain(accounts).collect();
         let states: Vec<Choice> = wanted.view.states().into_iter().map(state).collect();
+        // Insights link to an age. Without one, "Stale only" is enough.
+        let age = |age: Age| Choice::new(age.word, age_range(age));
+        let ages: Vec<Choice> = if wanted.age.is_some() { Age::ALL.map(age).into() } else { Vec::new() };
         let fields = [
             (field::KIND, "Type", "Any type", kinds),
             (field::PROJECT, "Project", "Any project", projects),
@@ -68,6 +73,7 @@ impl Choices {
                 if wanted.view.of_anybody() { members } else { Vec::new() },
             ),
             (field::STATUS, "Status", "Any status", states),
+            (field::AGE, "Age", "Any age", ages),
         ];
         let field = |(name, label, blank, mut choices): (_, _, _, Vec<Choice>)| {
             let given = wanted.value(name);

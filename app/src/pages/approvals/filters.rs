@@ -3,6 +3,7 @@
 use governance::StateName;
 use governance::action::ActionType;
 use governance::ids::RequestId;
+use governance::insights::Age;
 use service::requests::{Filter, Order, Status};
 
 use crate::page;
@@ -65,6 +66,11 @@ impl View {
         self != Self::Decided
     }
 
+    /// Whether all of its requests are pending.
+    fn is_pending(self) -> bool {
+        matches!(self, Self::Waiting | Self::Others | Self::Pending)
+    }
+
     /// The states that its filter offers.
     pub fn states(self) -> Vec<StateName> {
         let all = StateName::ALL.into_iter();
@@ -88,6 +94,7 @@ pub struct Wanted {
     pub requester: Option<String>,
     pub status: Option<StateName>,
     pub stale: bool,
+    pub age: Option<Age>,
     pub text: Option<String>,
     pub order: Order,
     pub after: Option<String>,
@@ -103,6 +110,7 @@ pub mod field {
     pub const REQUESTER: &str = "requester";
     pub const STATUS: &str = "status";
     pub const STALE: &str = "stale";
+    pub const AGE: &str = "age";
     pub const TEXT: &str = "q";
 }
 
@@ -120,6 +128,7 @@ impl Wanted {
             requester: page::query(field::REQUESTER),
             status: page::query(field::STATUS).and_then(|text| text.parse().ok()),
             stale: page::query(field::STALE).is_some(),
+            age: page::query(field::AGE).and_then(|text| text.parse().ok()),
             text: page::query(field::TEXT),
             order: page::query("order").and_then(|text| text.parse().ok()).unwrap_or_default(),
             after: page::query("after"),
@@ -133,6 +142,7 @@ impl Wanted {
             requester: self.requester.filter(|_| self.view.of_anybody()),
             status: self.status.filter(|state| self.view.states().contains(state)),
             stale: self.stale && self.view.may_be_stale(),
+            age: self.age.filter(|_| self.view.is_pending()),
             ..self
         }
     }
@@ -159,6 +169,7 @@ impl Wanted {
             cluster: self.cluster.clone(),
             policy: self.policy.clone(),
             stale: self.stale,
+            age: self.age,
             number: None,
             text: self.text.clone(),
             order: self.order,
@@ -178,6 +189,7 @@ impl Wanted {
             (field::REQUESTER, self.requester.as_deref()),
             (field::STATUS, self.status.map(StateName::word)),
             (field::STALE, self.stale.then_some("true")),
+            (field::AGE, self.age.map(|age| age.word)),
         ];
         fields.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }
@@ -302,5 +314,13 @@ mod tests {
         let rejected = Wanted { view: View::Decided, status: Some(StateName::Rejected), ..Wanted::default() };
         assert_eq!(rejected.tab(View::Pending), "/approvals?view=pending");
         assert_eq!(rejected.tab(View::Mine), "/approvals?view=mine&status=rejected");
+    }
+
+    #[test]
+    fn an_age_narrows_pending_requests_only() {
+        let aged = Wanted { view: View::Pending, age: "1-4h".parse().ok(), ..Wanted::default() };
+        assert_eq!(aged.filter().age, Some(Age::ALL[1]));
+        assert_eq!(aged.at(Some("7")), "/approvals?view=pending&age=1-4h&after=7");
+        assert_eq!(aged.tab(View::Decided), "/approvals?view=decided");
     }
 }

@@ -18,7 +18,36 @@ use crate::session::{caller, system};
 use crate::{Refused, page};
 
 /// The fields of the address, in their order.
-const FIELDS: [&str; 7] = ["from", "until", "policy", "team", "project", "quickApprover", "atLeast"];
+const FIELDS: [&str; 10] =
+    ["from", "until", "policy", "team", "project", "quickApprover", "requester", "approver", "expired", "atLeast"];
+
+/// The texts that differ between lists of decided and of expired requests.
+#[derive(Clone, Copy)]
+struct Labels {
+    title: &'static str,
+    empty_title: &'static str,
+    empty_text: &'static str,
+    /// The column with the day on which the wait ended.
+    day: &'static str,
+    /// The column with the length of the wait.
+    wait: &'static str,
+}
+
+const DECIDED: Labels = Labels {
+    title: "Decided requests",
+    empty_title: "No decided requests",
+    empty_text: "No one approved or rejected such a request on these days.",
+    day: "Decided",
+    wait: "Decision",
+};
+
+const EXPIRED: Labels = Labels {
+    title: "Expired requests",
+    empty_title: "No expired requests",
+    empty_text: "No request expired without a decision on these days.",
+    day: "Expired",
+    wait: "Waited",
+};
 
 struct Decided {
     /// What stands in the address, by [`FIELDS`].
@@ -65,6 +94,8 @@ fn read() -> RequestFilter {
     let part = value("policy").map(Part::Policy).or_else(|| value("team").map(Part::Team));
     let part = part.or_else(|| value("project").map(Part::Project));
     let part = part.or_else(|| value("quickApprover").map(Part::QuickApprover));
+    let part = part.or_else(|| Some(Part::Pair { requester: value("requester")?, approver: value("approver")? }));
+    let part = part.or_else(|| (value::<bool>("expired") == Some(true)).then_some(Part::Expired));
     RequestFilter { from: value("from"), until: value("until"), part, at_least: value("atLeast") }
 }
 
@@ -78,13 +109,14 @@ fn show(data: Decided) -> impl IntoView {
     let newest = further.then(|| at(None));
     let older = found.next.as_deref().map(|next| at(Some(next)));
     let review = if matches!(filter.part, Some(Part::QuickApprover(_))) { "Approval" } else { "First review" };
+    let labels = if filter.part == Some(Part::Expired) { EXPIRED } else { DECIDED };
     let count = found.items.len();
     let list = if found.items.is_empty() {
         view! {
             <EmptyState
                 icon=Glyph::Search
-                title="No decided requests"
-                text="No one approved or rejected such a request on these days."
+                title=labels.empty_title
+                text=labels.empty_text
             />
         }
         .into_any()
@@ -92,18 +124,18 @@ fn show(data: Decided) -> impl IntoView {
         let columns = vec![
             Column::text("Request"),
             Column::text("Requester"),
-            Column::text("Decided"),
+            Column::text(labels.day),
             Column::number(review),
-            Column::number("Decision"),
+            Column::number(labels.wait),
         ];
-        let rows: Vec<_> = found.items.into_iter().map(|request| row(request, review)).collect();
-        view! { <Table caption="Decided requests" columns>{rows}</Table> }.into_any()
+        let rows: Vec<_> = found.items.into_iter().map(|request| row(request, review, labels)).collect();
+        view! { <Table caption=labels.title columns>{rows}</Table> }.into_any()
     };
     view! {
-        <Title text="Decided requests" />
+        <Title text=labels.title />
         <div class="page">
             <PageHeader
-                title="Decided requests"
+                title=labels.title
                 description=describe(&filter, span)
                 breadcrumb=vec![Crumb::new("Insights", "/insights")]
             />
@@ -123,20 +155,22 @@ fn describe(filter: &RequestFilter, span: Span) -> String {
         Some(Part::QuickApprover(_)) => {
             format!(", approved by one person within {QUICK_SECONDS} seconds of being created")
         }
+        Some(Part::Pair { .. }) => ", requested by one person and approved by another".to_owned(),
+        Some(Part::Expired) => ", expired before anyone decided".to_owned(),
     };
-    let slow = filter.at_least.map(|seconds| format!(", decided after {} or more", short(seconds)));
+    let slow = filter.at_least.map(|seconds| format!(", after waiting {} or more", short(seconds)));
     format!("{}{whose}{}", in_words(span), slow.unwrap_or_default())
 }
 
-fn row(request: DecidedView, review: &'static str) -> impl IntoView {
+fn row(request: DecidedView, review: &'static str, labels: Labels) -> impl IntoView {
     let headline = format!("#{} {} {}", request.number, request.verb, visible(&request.target).0);
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/approvals/{}", request.id)>{headline}</a></Cell>
             <Cell label="Requester">{visible(&request.requester.name).0}</Cell>
-            <Cell label="Decided">{request.decided_on.format("%-d %b %Y").to_string()}</Cell>
+            <Cell label=labels.day>{request.decided_on.format("%-d %b %Y").to_string()}</Cell>
             <Cell label=review number=true>{request.review_seconds.map_or_else(|| "–".to_owned(), short)}</Cell>
-            <Cell label="Decision" number=true>{short(request.decision_seconds)}</Cell>
+            <Cell label=labels.wait number=true>{short(request.decision_seconds)}</Cell>
         </Row>
     }
 }

@@ -2,6 +2,7 @@
 
 use chrono::{Days, NaiveDate};
 use governance::insights::{Period, Span};
+use uuid::Uuid;
 
 use crate::page;
 use crate::pages::link::link;
@@ -51,12 +52,17 @@ impl Wanted {
     }
 }
 
-/// The address of the requests that were decided on some days; `part` names whose, as field and id.
+/// The address of the requests that ended on some days; `part` names whose, as field and id.
 pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
     let (from, until) = (span.from.to_string(), span.until.to_string());
     let mut query = vec![("from", Some(from.as_str())), ("until", Some(until.as_str()))];
     query.extend(part.as_ref().map(|(field, id)| (*field, Some(id.as_str()))));
     link("/insights/requests", &query)
+}
+
+/// The link to the requests of one member that another one approved on some days.
+pub fn pair_requests(span: Span, requester: Uuid, approver: Uuid) -> String {
+    format!("{}&requester={requester}&approver={approver}", requests(span, None))
 }
 
 /// Days in words: "25 Nov 2026 to 22 Dec 2026".

@@ -10,7 +10,6 @@ use super::signals::{BreakGlass, Patterns, Pending, Unused};
 use crate::components::insights::{Chart, GroupTable, Legend, Step, StepTable, short};
 use crate::kit::{Card, Disclosure, EmptyState, Glyph, LinkButton, Notice, PageHeader, Pagination, Stat, Tab, Tabs};
 use crate::moment::Moment;
-use crate::pages::link::link;
 use crate::session::{caller, system};
 use crate::{Refused, page};
 
@@ -95,24 +94,18 @@ fn figures(view: &InsightsView, span: Span) -> AnyView {
     let slow = |length: Option<LengthView>| length.map(|length| format!("90% within {}", short(length.p90_seconds)));
     let median =
         |length: Option<LengthView>| length.map_or_else(|| "–".to_owned(), |length| short(length.median_seconds));
-    let slowest = view.waits.decision.map(|length| ("atLeast", length.p90_seconds.to_string()));
     let pending: u64 = view.pending.iter().map(|age| age.count).sum();
     let old: u64 = view.pending.iter().filter(|age| age.from_seconds >= 24 * 3600).map(|age| age.count).sum();
-    let expired = link("/approvals", &[("view", Some("decided")), ("status", Some("expired"))]);
+    let expired = requests(span, Some(("expired", "true".to_owned())));
     let all = [
         ("Decided", view.waits.decided.to_string(), format!("{} rejected", view.ended.rejected), decided.clone()),
         (
             "Time to first review",
             median(view.waits.first_review),
             slow(view.waits.first_review).unwrap_or_default(),
-            decided,
+            decided.clone(),
         ),
-        (
-            "Time to decision",
-            median(view.waits.decision),
-            slow(view.waits.decision).unwrap_or_default(),
-            requests(span, slowest),
-        ),
+        ("Time to decision", median(view.waits.decision), slow(view.waits.decision).unwrap_or_default(), decided),
         ("Expired", view.ended.expired.to_string(), format!("{} cancelled", view.ended.cancelled), expired),
         (
             "Pending now",
@@ -187,5 +180,39 @@ fn step(one: &StepView, length: Option<LengthView>) -> Step {
         says: format!("{}: {told}", in_words(days)),
         href: requests(days, None),
         length,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use governance::wire::insights::{BreakGlassFigures, EndedView};
+
+    use super::*;
+
+    #[test]
+    fn figures_link_to_all_their_requests_in_the_period() {
+        let span = Period::Week.until("2026-12-07".parse().unwrap());
+        let length = Some(LengthView { median_seconds: 60, p90_seconds: 90 });
+        let insights = InsightsView {
+            period: Period::Week,
+            from: span.from,
+            until: span.until,
+            counting: false,
+            ended: EndedView::default(),
+            waits: WaitsView { decided: 2, first_review: length, decision: length },
+            steps: Vec::new(),
+            policies: Vec::new(),
+            teams: Vec::new(),
+            projects: Vec::new(),
+            pending: Vec::new(),
+            quick: Vec::new(),
+            pairs: Vec::new(),
+            break_glass: BreakGlassFigures::default(),
+            unused_policies: Vec::new(),
+        };
+        let html = Owner::new().with(|| figures(&insights, span).to_html()).replace("&amp;", "&");
+        let days = "/insights/requests?from=2026-12-01&until=2026-12-07";
+        assert!(html.contains(&format!("{days}&expired=true\"")), "{html}");
+        assert_eq!(html.matches(&format!("{days}\"")).count(), 3, "{html}");
     }
 }

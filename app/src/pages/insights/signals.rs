@@ -1,28 +1,24 @@
 //! What is worth a look: what waits, patterns among approvers, break-glass, policies without effect.
 
-use governance::insights::{QUICK_SECONDS, Span};
+use governance::insights::{Age, QUICK_SECONDS, Span};
 use governance::wire::Ref;
 use governance::wire::insights::{AgeView, BreakGlassFigures, LengthView, PairView, QuickView};
 use leptos::prelude::*;
 
-use super::filters::requests;
-use crate::components::insights::{Bar, short};
+use super::filters::{pair_requests, requests};
+use crate::components::insights::{Bar, age_range, short};
 use crate::components::requests::visible::visible;
 use crate::kit::{Card, Cell, Column, LinkButton, Row, Size, Stat, Table};
 use crate::pages::link::link;
 
-/// Pending requests by age.
+/// Pending requests by age, in the order of [`Age::ALL`]. They're pending now, so their links have no period.
 #[component]
 pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
     let all: u64 = ages.iter().map(|age| age.count).sum();
-    let rows = ages.into_iter().map(|age| {
-        let name = match (age.from_seconds, age.until_seconds) {
-            (0, Some(until)) => format!("Less than {}", short(until)),
-            (from, Some(until)) => format!("{} to {}", short(from), short(until)),
-            (from, None) => format!("{} or more", short(from)),
-        };
-        let stale = (age.from_seconds >= 24 * 3600).then_some("true");
-        let href = link("/approvals", &[("view", Some("pending")), ("stale", stale), ("order", Some("oldest"))]);
+    let rows = Age::ALL.into_iter().zip(ages).map(|(range, age)| {
+        let name = age_range(range);
+        let href =
+            link("/approvals", &[("view", Some("pending")), ("age", Some(range.word)), ("order", Some("oldest"))]);
         let length = LengthView { median_seconds: age.count, p90_seconds: age.count };
         view! {
             <Row>
@@ -58,7 +54,7 @@ pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) 
         Some("Counted from when the request was created. Reading time isn't measured."),
         quick.collect(),
     );
-    let pairs = section("Approve each other’s requests", None, pairs.into_iter().map(pair).collect());
+    let pairs = section("Approve each other’s requests", None, pairs.into_iter().map(|one| pair(one, span)).collect());
     view! {
         <Card
             title="Worth a look"
@@ -70,11 +66,10 @@ pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) 
 }
 
 /// Two people, each with the way to their requests.
-fn pair(pair: PairView) -> AnyView {
-    let names: Vec<String> = pair.sides.iter().map(|side| visible(&side.member.name).0).collect();
-    let sides = pair.sides.iter().zip(names.iter().zip(names.iter().rev())).map(|(side, (name, other))| {
-        let requester = side.member.id.to_string();
-        let href = link("/approvals", &[("view", Some("decided")), ("requester", Some(requester.as_str()))]);
+fn pair(pair: PairView, span: Span) -> AnyView {
+    let sides = pair.sides.iter().zip(pair.sides.iter().rev()).map(|(side, approver)| {
+        let (name, other) = (visible(&side.member.name).0, visible(&approver.member.name).0);
+        let href = pair_requests(span, side.member.id, approver.member.id);
         let says = format!("{other} approved {} of {} requests by {name}", side.by_the_other, side.requests);
         view! { <li><a class="link" href=href dir="auto">{says}</a></li> }
     });
@@ -137,6 +132,7 @@ pub(super) fn Unused(policies: Vec<Ref>) -> impl IntoView {
 #[cfg(test)]
 mod tests {
     use governance::insights::Period;
+    use governance::wire::insights::SideView;
     use uuid::Uuid;
 
     use super::*;
@@ -151,5 +147,29 @@ mod tests {
         let quick = QuickView { member: Ref::new(Uuid::nil(), "Bo"), quick: 3, approvals: 4 };
         let html = patterns(vec![quick], Vec::new());
         assert!(html.contains("Counted from when the request was created."), "{html}");
+    }
+
+    #[test]
+    fn each_side_of_a_pair_links_to_what_the_other_approved_in_the_period() {
+        let (ana, bo) = (Uuid::from_u128(1), Uuid::from_u128(2));
+        let side = |id: Uuid, name: &str| SideView { member: Ref::new(id, name), requests: 3, by_the_other: 3 };
+        let html = patterns(Vec::new(), vec![PairView { sides: vec![side(ana, "Ana"), side(bo, "Bo")] }]);
+        for (requester, approver) in [(ana, bo), (bo, ana)] {
+            let href = format!(
+                "/insights/requests?from=2026-12-01&until=2026-12-07&requester={requester}&approver={approver}"
+            );
+            assert!(html.contains(&href), "{href} in {html}");
+        }
+    }
+
+    #[test]
+    fn each_age_links_to_its_own_requests() {
+        let age_view =
+            |age: Age| AgeView { from_seconds: age.min_seconds(), until_seconds: age.max_seconds(), count: 1 };
+        let ages = Age::ALL.map(age_view).to_vec();
+        let html = Owner::new().with(|| view! { <Pending ages /> }.to_html()).replace("&amp;", "&");
+        for age in Age::ALL {
+            assert!(html.contains(&format!("/approvals?view=pending&age={}&order=oldest", age.word)), "{html}");
+        }
     }
 }

@@ -81,6 +81,7 @@ pub(super) async fn list(
         environment: filter.environment,
         policy: filter.policy,
         stale: filter.stale,
+        age: None,
         number: filter.number.map(number).transpose()?,
         text: filter.q,
         order: word("order", filter.order.as_deref(), &requests::Order::ALL.map(requests::Order::word))?

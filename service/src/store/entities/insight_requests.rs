@@ -1,4 +1,4 @@
-//! A decided request behind a figure.
+//! A decided or expired request behind a figure.
 
 use sea_orm::entity::prelude::*;
 
@@ -8,6 +8,7 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
     /// The organization, policy, project or team whose figure it is, or the member who approved within seconds.
+    /// Expired requests and pairs of people have derived ids (`store::insights::expired_part`, `pair_part`).
     #[sea_orm(primary_key, auto_increment = false)]
     pub part_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]

@@ -1,5 +1,6 @@
 //! Counting events, a piece of a log at a time.
 
+use super::{expired_part, pair_part};
 use crate::Error;
 use crate::store::entities::insight_requests::{ActiveModel as RequestRow, Entity as Requests};
 use crate::store::entities::{events, insight_days as days, insight_progress as progress, organizations};
@@ -20,15 +21,19 @@ pub struct Piece {
     pub organization: OrganizationId,
     pub after: i64,
     pub through: i64,
+    /// Whether they were counted before an upgrade, and only their rows for expired requests and pairs are missing.
+    pub backfill: bool,
 }
 
-/// The next piece of each log that is not counted to its end, with so many events at most.
+/// The next piece of each log that is not counted to its end, with so many events at most. A log that is counted
+/// is then backfilled, the latest events first.
 ///
 /// # Errors
 /// Only internal ones.
 pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
     let counted: Vec<progress::Model> = progress::Entity::find().all(&**tx).await?;
-    let counted: BTreeMap<Uuid, i64> = counted.into_iter().map(|row| (row.organization_id, row.sequence)).collect();
+    let counted: BTreeMap<Uuid, (i64, i64)> =
+        counted.into_iter().map(|row| (row.organization_id, (row.sequence, row.unlisted))).collect();
     let newest: Vec<(Uuid, i64)> = organizations::Entity::find()
         .select_only()
         .columns([organizations::Column::Id, organizations::Column::EventSequence])
@@ -36,20 +41,22 @@ pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
         .all(&**tx)
         .await?;
     let piece = |(id, newest): (Uuid, i64)| {
-        let after = counted.get(&id).copied().unwrap_or_default();
-        let through = newest.min(after + most);
-        (after < through).then_some(Piece { organization: OrganizationId(id), after, through })
+        let (sequence, unlisted) = counted.get(&id).copied().unwrap_or_default();
+        let backfill = sequence >= newest;
+        let (after, through) =
+            if backfill { ((unlisted - most).max(0), unlisted) } else { (sequence, newest.min(sequence + most)) };
+        (after < through).then_some(Piece { organization: OrganizationId(id), after, through, backfill })
     };
     Ok(newest.into_iter().filter_map(piece).collect())
 }
 
-/// Up to which event an organization is counted.
+/// How many events of an organization are counted, with all their rows.
 ///
 /// # Errors
 /// Only internal ones.
 pub async fn counted(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let row = progress::Entity::find_by_id(organization.0).one(&**tx).await?;
-    Ok(row.map_or(0, |row| row.sequence))
+    Ok(row.map_or(0, |row| row.sequence - row.unlisted))
 }
 
 /// The requests whose wait ended for the first time within a piece.
@@ -110,18 +117,26 @@ pub async fn count(
     roster: &Roster,
 ) -> Result<bool, Error> {
     let organization = piece.organization.0;
-    let start = progress::ActiveModel { organization_id: Set(organization), sequence: Set(0) };
+    let start = progress::ActiveModel { organization_id: Set(organization), sequence: Set(0), unlisted: Set(0) };
     let once = OnConflict::column(progress::Column::OrganizationId).do_nothing().to_owned();
     progress::Entity::insert(start).on_conflict(once).exec_without_returning(&**tx).await?;
     let row = progress::Entity::find_by_id(organization).lock_exclusive().one(&**tx).await?;
-    if row.is_none_or(|row| row.sequence != piece.after) {
+    let (column, before, after) = if piece.backfill {
+        (progress::Column::Unlisted, piece.through, piece.after)
+    } else {
+        (progress::Column::Sequence, piece.after, piece.through)
+    };
+    if row.map(|row| if piece.backfill { row.unlisted } else { row.sequence }) != Some(before) {
         return Ok(false);
     }
     for (day, ended) in by_day {
-        count_day(tx, piece.organization, *day, ended, roster).await?;
+        if !piece.backfill {
+            count_day(tx, piece.organization, *day, ended, roster).await?;
+        }
+        list_expired_and_pairs(tx, piece.organization, *day, ended).await?;
     }
     progress::Entity::update_many()
-        .col_expr(progress::Column::Sequence, Expr::value(piece.through))
+        .col_expr(column, Expr::value(after))
         .filter(progress::Column::OrganizationId.eq(organization))
         .exec(&**tx)
         .await?;
@@ -165,16 +180,7 @@ fn behind(
     ended: &Ended,
     roster: &Roster,
 ) -> Result<Vec<RequestRow>, Error> {
-    let row = |part: Uuid, review: Option<u64>| -> Result<RequestRow, Error> {
-        Ok(RequestRow {
-            organization_id: Set(organization.0),
-            part_id: Set(part),
-            day: Set(day),
-            request_id: Set(id.0),
-            review_seconds: Set(review.map(i64::try_from).transpose().map_err(Error::internal)?),
-            decision_seconds: Set(i64::try_from(ended.seconds).map_err(Error::internal)?),
-        })
-    };
+    let row = |part: Uuid, review: Option<u64>| request_row(organization, part, day, id, review, ended.seconds);
     let mut parts = vec![organization.0];
     parts.extend(ended.project.map(|id| id.0));
     parts.extend(ended.policies.iter().map(|id| id.0));
@@ -182,4 +188,50 @@ fn behind(
     let quick = approvals(ended).filter(|(_, seconds)| ended.end == End::Approved && *seconds <= QUICK_SECONDS);
     let quick = quick.map(|(member, seconds)| row(member.0, Some(seconds)));
     parts.into_iter().map(|part| row(part, ended.first_review)).chain(quick).collect()
+}
+
+/// Writes the rows by which requests are found as expired, or behind a pair of people. Rows that exist stay.
+async fn list_expired_and_pairs(
+    tx: &Tx,
+    organization: OrganizationId,
+    day: NaiveDate,
+    ended: &[(RequestId, Ended)],
+) -> Result<(), Error> {
+    use crate::store::entities::insight_requests::Column as C;
+    let mut rows = Vec::new();
+    for (id, ended) in ended {
+        let parts: Vec<Uuid> = match (ended.end, ended.requester) {
+            (End::Expired, _) => vec![expired_part()],
+            (End::Approved, Some(requester)) => {
+                approvals(ended).map(|(approver, _)| pair_part(requester, approver)).collect()
+            }
+            _ => Vec::new(),
+        };
+        for part in parts {
+            rows.push(request_row(organization, part, day, *id, ended.first_review, ended.seconds)?);
+        }
+    }
+    for rows in rows.chunks(CHUNK) {
+        let once = OnConflict::columns([C::OrganizationId, C::PartId, C::Day, C::RequestId]).do_nothing().to_owned();
+        Requests::insert_many(rows.to_vec()).on_conflict(once).exec_without_returning(&**tx).await?;
+    }
+    Ok(())
+}
+
+fn request_row(
+    organization: OrganizationId,
+    part: Uuid,
+    day: NaiveDate,
+    id: RequestId,
+    review_seconds: Option<u64>,
+    decision_seconds: u64,
+) -> Result<RequestRow, Error> {
+    Ok(RequestRow {
+        organization_id: Set(organization.0),
+        part_id: Set(part),
+        day: Set(day),
+        request_id: Set(id.0),
+        review_seconds: Set(review_seconds.map(i64::try_from).transpose().map_err(Error::internal)?),
+        decision_seconds: Set(i64::try_from(decision_seconds).map_err(Error::internal)?),
+    })
 }

@@ -13,13 +13,14 @@ use super::{Tx, json};
 use crate::Error;
 use chrono::NaiveDate;
 use governance::Timestamp;
-use governance::ids::{BreakGlassSessionId, OrganizationId, ProjectId, RequestId, TemplateId};
+use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
 use governance::insights::{Counts, Span, Waits};
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{
     ColumnTrait, Condition, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Select,
 };
 use serde::Deserialize;
+use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
@@ -61,6 +62,22 @@ pub fn read_waits(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Wait
     stored.iter().map(|(day, counts)| Ok((*day, json::read::<OfAll>(counts)?.all))).collect()
 }
 
+/// The part under which expired requests are listed.
+pub fn expired_part() -> Uuid {
+    derived_part("expired")
+}
+
+/// The part under which the approved requests of one member are listed that another one approved.
+pub fn pair_part(requester: MemberId, approver: MemberId) -> Uuid {
+    derived_part(&format!("pair {} {}", requester.0, approver.0))
+}
+
+/// An id for a figure that has none of its own. Rows store it, so the names must never change.
+fn derived_part(name: &str) -> Uuid {
+    let hash: [u8; 32] = Sha256::digest(name.as_bytes()).into();
+    Uuid::from_bytes(std::array::from_fn(|index| hash[index]))
+}
+
 /// Which requests a list shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Which {
@@ -71,7 +88,7 @@ pub struct Which {
     pub at_least: Option<i64>,
 }
 
-/// A decided request.
+/// A decided or expired request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Decided {
     pub place: Place,

@@ -41,6 +41,12 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
         // Few are pending, and nearly all of what there ever was is old.
         all = all.add(in_state(StateName::Pending, now)).add(common(requests::Column::OpenedAt.lt(before)));
     }
+    if let Some(after) = criteria.opened.after {
+        all = all.add(common(requests::Column::OpenedAt.gt(after)));
+    }
+    if let Some(through) = criteria.opened.through {
+        all = all.add(common(requests::Column::OpenedAt.lte(through)));
+    }
     if let Some(text) = &criteria.text {
         all = all.add(common(matches(text)));
     }

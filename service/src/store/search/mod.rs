@@ -20,6 +20,7 @@ use super::{Tx, requests::of_rows};
 use crate::Error;
 use conditions::conditions;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
+use governance::insights::OpenedBetween;
 use governance::request::{Request, StateName};
 use governance::{ActionType, Timestamp};
 use sea_orm::sea_query::{Expr, ExprTrait, IntoColumnRef, Order as Direction, Query, SelectStatement};
@@ -41,6 +42,8 @@ pub struct Criteria {
     pub policy: Option<TemplateId>,
     /// Pending, and opened before this.
     pub stale_before: Option<Timestamp>,
+    /// Only for pending requests, which are few.
+    pub opened: OpenedBetween,
     pub text: Option<Text>,
     /// Only what one member can approve, or only what that member cannot.
     pub can_approve: Option<(bool, Approvable)>,
@@ -179,8 +182,20 @@ async fn of_memory(
     page: &Part,
     now: Timestamp,
 ) -> Result<Option<Vec<requests::Model>>, Error> {
-    let Criteria { states, kind, requester, number, places, policy, stale_before, text, can_approve, needs, except: _ } =
-        criteria;
+    let Criteria {
+        states,
+        kind,
+        requester,
+        number,
+        places,
+        policy,
+        stale_before,
+        opened,
+        text,
+        can_approve,
+        needs,
+        except: _,
+    } = criteria;
     let is_known = needs.is_some() || matches!(can_approve, Some((true, _)));
     if *states != States::Pending
         || !is_known
@@ -198,6 +213,7 @@ async fn of_memory(
             && kind.is_none_or(|kind| kind.word() == request.kind)
             && requester.is_none_or(|requester| requester == request.requester)
             && stale_before.is_none_or(|before| request.opened_at < before)
+            && opened.contains(request.opened_at)
     };
     let ids = look(tx, organization, |all| all.part(page, fits)).await?;
     let query = requests::Entity::find().filter(requests::Column::Id.is_in(ids.iter().copied()));

@@ -1,8 +1,8 @@
 //! What a change of membership would make impossible, and the question whether to make it.
 
 use governance::impact::Impact;
-use governance::policy::quorum::count_of;
 use leptos::prelude::*;
+use words::view;
 
 use crate::form::Filled;
 use crate::kit::{Button, Checkbox, ErrorSummary, Form, FormFooter, Glyph, Notice, Tone, Variant};
@@ -10,15 +10,12 @@ use crate::kit::{Button, Checkbox, ErrorSummary, Form, FormFooter, Glyph, Notice
 /// How many policies, and how many requests, are listed before "and 3 more".
 const LISTED: usize = 10;
 
-/// Ends a preview that comes back in place of the change.
-const NOT_CHANGED_YET: &str = "Nothing has changed yet. Confirm to continue.";
-
 /// What stands above the list.
 fn heading(impact: &Impact) -> String {
     if impact.blocks() || impact.members.is_empty() {
-        "This change will block some approvals".to_owned()
+        t!(impact.blocks_title).to_owned()
     } else {
-        format!("This change will update {}", count_of(impact.members.len(), "member"))
+        t!(impact.updates_title, count = impact.members.len())
     }
 }
 
@@ -38,9 +35,9 @@ pub fn ImpactList(impact: Impact) -> impl IntoView {
         .into_iter()
         .map(|request| (format!("/approvals/{}", request.id), request.subject, request.reasons));
     view! {
-        {listed("These members get other teams or org roles:", members.collect())}
-        {listed("Not enough people could approve requests for these policies:", policies.collect())}
-        {listed("No one could approve these pending requests:", requests.collect())}
+        {listed(t!(impact.members_lead), members.collect())}
+        {listed(t!(impact.policies_lead), policies.collect())}
+        {listed(t!(impact.requests_lead), requests.collect())}
     }
 }
 
@@ -51,7 +48,7 @@ fn listed(lead: &'static str, mut things: Vec<(String, String, Vec<String>)>) ->
         view! { <li><a class="link" href=href>{name}</a>{format!(": {}.", reasons.join("; "))}</li> }
     });
     let lines: Vec<_> = lines.collect();
-    let more = (more > 0).then(|| view! { <li>{format!("and {more} more")}</li> });
+    let more = (more > 0).then(|| view! { <li>{t!(impact.and_more, count = more)}</li> });
     (!lines.is_empty()).then(|| view! { <p>{lead}</p><ul>{lines}{more}</ul> })
 }
 
@@ -64,11 +61,11 @@ pub fn ConfirmImpact(
 ) -> impl IntoView {
     impact.map(|impact| {
         let (seen, title) = (impact.digest().to_string(), heading(&impact));
-        let label = if impact.blocks() { "Make this change anyway" } else { "Make this change" };
+        let label = if impact.blocks() { t!(impact.confirm_anyway) } else { t!(impact.confirm) };
         view! {
             <Notice tone=Tone::Warn live=true title>
                 <ImpactList impact />
-                <p>{NOT_CHANGED_YET}</p>
+                <p>{t!(impact.not_changed_yet)}</p>
             </Notice>
             <Checkbox name="confirmed" value=seen label />
         }
@@ -116,7 +113,7 @@ pub fn RefusedStep(
             view! {
                 <Notice tone=Tone::Warn live=true title>
                     <ImpactList impact />
-                    <p>{NOT_CHANGED_YET}</p>
+                    <p>{t!(impact.not_changed_yet)}</p>
                     <Form action>
                         <input type="hidden" name="id" value=target />
                         <input type="hidden" name="confirmed" value=seen />
@@ -174,7 +171,7 @@ mod tests {
         let impact = Some(Impact { members: vec![member], ..Impact::default() });
         let html = Owner::new().with(|| view! { <ConfirmImpact impact /> }.to_html().replace("<!>", ""));
         assert!(html.contains("This change will update 1 member") && !html.contains("block some"), "{html}");
-        assert!(html.contains(NOT_CHANGED_YET) && html.contains("autofocus"), "{html}");
+        assert!(html.contains(t!(impact.not_changed_yet)) && html.contains("autofocus"), "{html}");
         assert!(html.contains(">Ana</a>: joins SRE; loses the org role lead."), "{html}");
     }
 

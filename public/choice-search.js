@@ -1,6 +1,6 @@
 // Narrows a long list of check boxes while someone types.
 //
-//   <choice-search>
+//   <choice-search data-says-found="{count} found" data-says-none="…">
 //     <input type="search" hidden>     shown once there is a script; it has no name, so no form sends it
 //     [role=status]                    how many were found
 //     fieldset > legend, label         a group stays whole where its legend fits; one in a <details> opens for what was found
@@ -44,7 +44,8 @@ class ChoiceSearch extends HTMLElement {
       found += shown;
     }
     const status = this.querySelector("[role=status]");
-    if (status) status.textContent = wanted === "" ? "" : found === 0 ? "Nothing found" : `${found} found`;
+    const { saysFound = "", saysNone = "" } = this.dataset;
+    if (status) status.textContent = wanted === "" ? "" : found === 0 ? saysNone : saysFound.replaceAll("{count}", String(found));
   }
 }
 

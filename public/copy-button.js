@@ -2,7 +2,8 @@
 //
 //   <copy-button text="…"> <button disabled> <span>its words</span> </button> <span role="status"></span> </copy-button>
 //
-// Without `text` it copies the <pre> within it.
+// Without `text` it copies the <pre> within it. What it says afterward is in [data-says-copied], [data-says-not-copied] and
+// their `-status` forms: on the element, or once on an element around many.
 
 class CopyButton extends HTMLElement {
   connectedCallback() {
@@ -11,8 +12,9 @@ class CopyButton extends HTMLElement {
     button.disabled = false;
     button.onclick = async () => {
       const isCopied = await copy(this.getAttribute("text") ?? this.querySelector("pre")?.textContent?.trimEnd() ?? "");
-      write(button.querySelector("span"), isCopied ? "Copied" : "Couldn't copy");
-      write(this.querySelector("[role=status]"), isCopied ? "Copied to the clipboard" : "Couldn't copy. Select the text and copy it.");
+      const words = /** @type {HTMLElement | null} */ (this.closest("[data-says-copied]"))?.dataset ?? {};
+      write(button.querySelector("span"), isCopied ? words.saysCopied : words.saysNotCopied);
+      write(this.querySelector("[role=status]"), isCopied ? words.saysCopiedStatus : words.saysNotCopiedStatus);
     };
   }
 }
@@ -36,8 +38,8 @@ async function copy(text) {
   }
 }
 
-/** @param {Element | null} place @param {string} text */
-function write(place, text) {
+/** @param {Element | null} place @param {string} [text] */
+function write(place, text = "") {
   if (place) place.textContent = text;
 }
 

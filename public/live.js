@@ -5,9 +5,13 @@
 // In the page:
 //   #live [data-since] [data-me] [data-follow]
 //                                     the newest event that the page knows; the reader; the script that follows
+//   #live [data-says-news] [data-says-more-news] [data-says-gone]
+//                                     texts for what others did, with {event} and {count}, and for a line that left its list
 //   [data-live]                       a part with an id, replaced where it differs; with a value, only where the
 //                                     value differs (a form that is being filled in stays)
 //   [data-live-list]                  a list whose lines have ids: lines change in place and none moves
+//   [data-live-more="id"] [data-says-one] [data-says-other]
+//                                     says how many lines that list has gained
 //   [data-live-unsaid="#id"]          where text goes that was typed into a part that is replaced
 //   [data-live-again="1500"]          a page that waits for what is no event: it is asked for again after so many
 //                                     milliseconds, for as long as it says so
@@ -128,8 +132,10 @@ function count(counts) {
 function tell(events) {
   const newest = events.at(-1);
   if (!newest) return;
-  const more = events.length > 1 ? `, and ${events.length - 1} more` : "";
-  say(`${newest.says} · just now${more}`);
+  const { saysNews = "", saysMoreNews = "" } = root.dataset;
+  const text = events.length > 1 ? saysMoreNews.replaceAll("{count}", String(events.length - 1)) : saysNews;
+  // A function keeps a `$` in the event as it is.
+  say(text.replaceAll("{event}", () => newest.says));
 }
 
 /** What the reader did stays true. What it led to may not, once others act. @param {News["events"]} events */
@@ -317,7 +323,8 @@ function merge(list, fresh) {
   const number = more && first("[data-number]", more);
   if (!number) return;
   more.hidden = added === 0;
-  number.textContent = added === 1 ? "1 new request" : `${added} new requests`;
+  const { saysOne = "", saysOther = "" } = more.dataset;
+  number.textContent = added === 1 ? saysOne : saysOther.replaceAll("{count}", String(added));
 }
 
 /** Whoever counts what is chosen counts anew. @param {Element} list */
@@ -345,7 +352,7 @@ function gone(line) {
   line.dataset.gone = "";
   for (const box of boxes(line)) box.remove();
   const place = line.querySelector("[data-live-gone]");
-  if (place) place.textContent = said.get(requestOf(line)) ?? "No longer in this list";
+  if (place) place.textContent = said.get(requestOf(line)) ?? root.dataset.saysGone ?? "";
 }
 
 // ---- Time that runs out

@@ -2,6 +2,7 @@
 //
 //   <name-picker plural="teams" separators=",">     a name ends at any of these characters
 //     unknown="No environment here …"               any name can be picked; this stands beside one that isn't in the list
+//     data-says-found, -none, -added, -removed      texts for the status, with {count} or {name}
 //     .chips                                        the check boxes
 //     .picker-search > <input list="a datalist">    an option may have [data-value]: what its check box sends
 //     [role=status]
@@ -98,7 +99,9 @@ class NamePicker extends HTMLElement {
     if (this.#found.length > 0) this.#field.after(this.#list);
     else this.#list.remove();
     this.#choose(0);
-    if (open && this.#typed !== "") this.#say(this.#found.length === 0 ? `No ${this.#plural} found` : `${this.#found.length} found`);
+    if (!open || this.#typed === "") return;
+    const { saysFound = "", saysNone = "" } = this.dataset;
+    this.#say(this.#found.length === 0 ? saysNone : saysFound.replaceAll("{count}", String(this.#found.length)));
   }
 
   /**
@@ -155,7 +158,7 @@ class NamePicker extends HTMLElement {
     this.#add(picked);
     field.value = field.value.slice(0, field.value.length - this.#typed.length);
     this.#offer(false);
-    this.#tell(`${picked.label} was added`);
+    this.#tell(withName(this.dataset.saysAdded, picked.label));
   }
 
   /**
@@ -192,7 +195,7 @@ class NamePicker extends HTMLElement {
     const last = this.#boxes.at(-1)?.closest("label");
     if (!last) return false;
     last.remove();
-    this.#tell(`${last.querySelector("span")?.textContent} was removed`);
+    this.#tell(withName(this.dataset.saysRemoved, last.querySelector("span")?.textContent ?? ""));
     return true;
   }
 
@@ -226,6 +229,12 @@ class NamePicker extends HTMLElement {
   get #plural() {
     return this.getAttribute("plural") ?? "";
   }
+}
+
+/** @param {string | undefined} text @param {string} name */
+function withName(text, name) {
+  // A function keeps a `$` in the name as it is.
+  return text?.replaceAll("{name}", () => name) ?? "";
 }
 
 /** Whether the reader came back to the page. Loaded anew, it is as the server wrote it. */

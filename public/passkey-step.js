@@ -3,6 +3,7 @@
 //   <passkey-step action="/forms/…">     the address that says what the browser needs
 //     create                             makes a new passkey
 //     only="approve"                     only for the button with this value
+//     data-says-…                        a text for each reason why there is no passkey
 //     <input type="hidden" name="passkey">
 //     [role=alert]                       why there is no passkey
 //   </passkey-step>
@@ -55,7 +56,7 @@ class PasskeyStep extends HTMLElement {
   async #ask(button) {
     this.#asking = true;
     this.#say("");
-    const { answer, problem = "" } = await answered(this.getAttribute("action") ?? "", this.hasAttribute("create"));
+    const { answer, problem = "" } = await answered(this.getAttribute("action") ?? "", this.hasAttribute("create"), this.dataset);
     this.#asking = false;
     const field = this.querySelector("input");
     if (!answer || !field) return this.#say(problem);
@@ -73,31 +74,31 @@ class PasskeyStep extends HTMLElement {
 
 /**
  * What the browser answers, its bytes as text, or why it doesn't.
- * @param {string} action @param {boolean} creates
+ * @param {string} action @param {boolean} creates @param {DOMStringMap} words
  * @returns {Promise<{ answer?: object, problem?: string }>}
  */
-async function answered(action, creates) {
+async function answered(action, creates, words) {
   try {
     const response = await fetch(action, { method: "POST", body: new URLSearchParams(), headers: { accept: "application/json" } });
     const options = await response.json();
     if (!response.ok) return { problem: options.message };
-    if (options === null || !window.PublicKeyCredential) return { problem: "Passkeys need HTTPS and a domain name. Ask the person who runs the server." };
+    if (options === null || !window.PublicKeyCredential) return { problem: words.saysUnavailable };
     const publicKey = decoded(options);
     const found = await (creates ? navigator.credentials.create({ publicKey }) : navigator.credentials.get({ publicKey }));
-    if (!(found instanceof PublicKeyCredential)) return { problem: "No passkey found." };
+    if (!(found instanceof PublicKeyCredential)) return { problem: words.saysNone };
     return { answer: encoded(found) };
   } catch (error) {
-    return { problem: reason(error) };
+    return { problem: reason(error, words) };
   }
 }
 
-/** @param {unknown} error */
-function reason(error) {
+/** @param {unknown} error @param {DOMStringMap} words */
+function reason(error, words) {
   const name = error instanceof Error || error instanceof DOMException ? error.name : "";
-  if (name === "InvalidStateError") return "This device already has a passkey for your account.";
-  if (name === "SecurityError") return "Passkeys work only at the public address of this server.";
-  if (name === "NotAllowedError" || name === "AbortError") return "Cancelled, or no passkey found. Try again.";
-  return "The passkey didn't work. Try again.";
+  if (name === "InvalidStateError") return words.saysExists;
+  if (name === "SecurityError") return words.saysWrongHost;
+  if (name === "NotAllowedError" || name === "AbortError") return words.saysCancelled;
+  return words.saysFailed;
 }
 
 /** @param {PublicKeyCredential} credential */

@@ -1,6 +1,7 @@
 // Chooses rows of a list for one decision. Counts them, and locks those that can't be decided together with the first.
 //
 //   <row-selection list="the id of the list" most="50" other-action="Different action" other-payload="…">
+//     data-says-selected, data-says-select-alike: texts with {count}
 //     a form with a [role=status], a visible line, and the buttons "all alike" and "none"
 //   </row-selection>
 //   in each row: a check box [data-action] [data-digest], and a .row-unlike that says why it is locked
@@ -82,13 +83,14 @@ class RowSelection extends HTMLElement {
       if (note) note.hidden = differs === "";
       write(note, differs);
     }
-    const says = `${chosen.length} selected`;
+    const { saysSelected = "", saysSelectAlike = "" } = this.dataset;
+    const says = saysSelected.replaceAll("{count}", String(chosen.length));
     write(this.querySelector("[role=status]"), chosen.length > 0 ? says : "");
     write(this.querySelector(".selection-bar > p"), says);
     const alike = this.#alike().length;
     const all = this.querySelector("button");
     if (all) all.hidden = alike === 0;
-    write(all, `Select all ${chosen.length + alike} alike`);
+    write(all, saysSelectAlike.replaceAll("{count}", String(chosen.length + alike)));
   }
 
   /**

@@ -11,7 +11,7 @@ async fn everyone_can_read_and_search_the_manual() {
     let (visitor, member) = (site.browser(), site.signed_in("di@example.com").await);
     for (path, text) in [
         ("/docs", "<title>Documentation · Countersign</title>"),
-        ("/docs/policies", r#"<article class="manual-text"><p>"#),
+        ("/docs/policies", r#" class="manual-text"><p>"#),
         ("/docs/search?q=policies", r#"href="/docs/policies#policies""#),
         ("/docs/search?q=%3Cxylophone%3E", "No results for “&lt;xylophone&gt;”"),
     ] {

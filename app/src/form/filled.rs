@@ -67,8 +67,10 @@ impl Filled {
         let mut fields: Vec<_> = refused.errors.iter().collect();
         fields.sort_by_key(|(field, _)| place(field));
         let labelled = |(field, message): (&String, &String)| match labels.get(place(field)) {
-            Some((name, label)) if message == "Is required." => ((*name).to_owned(), format!("{label} is required.")),
-            Some((name, label)) => ((*name).to_owned(), format!("{label}: {message}")),
+            Some((name, label)) if message == t!(forms.required_error) => {
+                ((*name).to_owned(), t!(forms.field_required, label))
+            }
+            Some((name, label)) => ((*name).to_owned(), t!(forms.field_error, label, message)),
             None => (String::new(), message.clone()),
         };
         let whole = refused.errors.is_empty().then(|| refused.message.clone());

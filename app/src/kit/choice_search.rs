@@ -1,6 +1,7 @@
 //! Finding check boxes in a long list.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::Script;
 
@@ -23,7 +24,11 @@ pub fn ChoiceSearch(
         return children().into_any();
     }
     view! {
-        <choice-search class="grid gap-2">
+        <choice-search
+            class="grid gap-2"
+            data-says-found=t!(controls.found, count = "{count}")
+            data-says-none=t!(controls.nothing_found)
+        >
             <input type="search" class="input" placeholder=label.clone() aria-label=label autocomplete="off" hidden=true />
             {children()}
             <p class="field-hint" role="status"></p>

@@ -50,7 +50,7 @@ pub fn CheckboxTree(
         .map(|branch| {
             let all = options.option(&branch.all);
             let open = options.any_chosen(&branch.single);
-            let summary = format!("{unfold} for {}", within(&branch.all.label));
+            let summary = t!(controls.unfold_group, choices = unfold, group = within(&branch.all.label));
             let single: Vec<_> = branch.single.iter().map(|single| options.option(single)).collect();
             view! {
                 <div class="choice-branch">

@@ -1,6 +1,7 @@
 //! A button that copies a text.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{Glyph, Icon, Script};
 
@@ -13,7 +14,13 @@ pub fn CopyButton(
     label: String,
 ) -> impl IntoView {
     view! {
-        <copy-button text=text>
+        <copy-button
+            text=text
+            data-says-copied=t!(controls.copied)
+            data-says-copied-status=t!(controls.copied_status)
+            data-says-not-copied=t!(controls.not_copied)
+            data-says-not-copied-status=t!(controls.not_copied_status)
+        >
             <button type="button" class="btn btn-secondary" disabled=true>
                 <Icon glyph=Glyph::Copy />
                 <span>{label}</span>
@@ -38,7 +45,7 @@ mod tests {
     fn the_button_waits_for_its_script() {
         let html = Owner::new()
             .with(|| view! { <CopyButton text="csn_1".to_owned() label="Copy secret".to_owned() /> }.to_html());
-        assert!(html.contains(r#"<copy-button text="csn_1">"#), "{html}");
+        assert!(html.contains(r#" text="csn_1""#) && html.contains(r#"data-says-copied="Copied""#), "{html}");
         assert!(html.contains(" disabled"), "{html}");
         assert!(html.contains(r#"<script type="module" src="/copy-button.js?v="#), "{html}");
     }

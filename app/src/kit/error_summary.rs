@@ -37,10 +37,7 @@ pub fn ErrorSummary(
 
 /// What stands above the list, where the form says nothing else.
 pub(crate) fn to_put_right(errors: usize) -> String {
-    match errors {
-        1 => "Fix 1 field to continue".to_owned(),
-        many => format!("Fix {many} fields to continue"),
-    }
+    t!(forms.fix_fields, count = errors)
 }
 
 fn linked(field: &str, message: String) -> AnyView {

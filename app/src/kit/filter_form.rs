@@ -1,6 +1,7 @@
 //! Filters that apply as soon as one changes, and what narrows a list.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{Glyph, Icon, LinkButton, Script, Size, Variant, given};
 
@@ -50,7 +51,7 @@ pub fn FilterChip(
             <a class="chip" href=filter.without>
                 <span dir="auto">{filter.label}</span>
                 <Icon glyph=Glyph::X />
-                <span class="sr-only">": remove this filter"</span>
+                <span class="sr-only">{t!(controls.remove_filter)}</span>
             </a>
         </li>
     }
@@ -70,11 +71,11 @@ pub fn FilterChips(
     }
     let chips: Vec<_> = filters.into_iter().map(|filter| view! { <FilterChip filter /> }).collect();
     let clear = given(clear).map(|href| {
-        view! { <LinkButton href variant=Variant::Ghost size=Size::Small>"Clear all"</LinkButton> }
+        view! { <LinkButton href variant=Variant::Ghost size=Size::Small>{t!(controls.clear_filters)}</LinkButton> }
     });
     Some(view! {
         <div class="filter-chips">
-            <ul class="chips" aria-label="Active filters">{chips}</ul>
+            <ul class="chips" aria-label=t!(controls.active_filters_label)>{chips}</ul>
             {clear}
         </div>
     })

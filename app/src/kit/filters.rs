@@ -1,6 +1,7 @@
 //! What narrows a list.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{Button, Count, Glyph, Icon, SearchInput, given};
 
@@ -32,7 +33,7 @@ pub fn Filters(
         <form method="get" class="filters" role="search" aria-label=label autocomplete="off">
             {given(search).map(|label| view! { <SearchInput label value=searched /> })}
             {shown}
-            <Button icon=Glyph::Funnel class="filters-send">"Filter"</Button>
+            <Button icon=Glyph::Funnel class="filters-send">{t!(controls.filter_button)}</Button>
             {folded}
         </form>
     }
@@ -50,14 +51,14 @@ pub fn FilterFold(
         <details class="filters-fold">
             <summary>
                 <Icon glyph=Glyph::ChevronRight />
-                "Filters"
+                {t!(controls.filters)}
                 <span id="filters-active" data-part="">
-                    {(active > 0).then(|| view! { <Count value=active accent=true /> <span class="sr-only">" active"</span> })}
+                    {(active > 0).then(|| view! { <Count value=active accent=true /> <span class="sr-only">{t!(controls.filters_active)}</span> })}
                 </span>
             </summary>
             <div class="filters-fields">
                 {children()}
-                <Button class="filters-apply">"Apply"</Button>
+                <Button class="filters-apply">{t!(controls.apply_filters)}</Button>
             </div>
         </details>
     }

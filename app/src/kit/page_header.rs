@@ -1,6 +1,7 @@
 //! The head of a page.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{Glyph, Icon, given};
 
@@ -52,7 +53,7 @@ pub fn PageHeader(
         .collect();
     let trail = (!crumbs.is_empty()).then(|| {
         view! {
-            <nav aria-label="Breadcrumb">
+            <nav aria-label=t!(controls.breadcrumb_label)>
                 <ol class="breadcrumb">{crumbs}</ol>
             </nav>
         }

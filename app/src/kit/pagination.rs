@@ -1,6 +1,7 @@
 //! The way through a long list.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{Glyph, Icon, LinkButton, Size, given};
 
@@ -14,10 +15,10 @@ pub fn Pagination(
     #[prop(optional_no_strip)]
     older: Option<String>,
     /// The words of the way to the start, where the newest do not come first.
-    #[prop(default = "Newest")]
+    #[prop(default = t!(controls.newest))]
     to_newest: &'static str,
     /// The words of the way further, where it does not lead to what is older.
-    #[prop(default = "Older")]
+    #[prop(default = t!(controls.older))]
     to_older: &'static str,
     /// Goes through time as a calendar does: what is older is on the left.
     #[prop(optional)]
@@ -29,7 +30,7 @@ pub fn Pagination(
     let (newest, older) = (newest.map(|href| (href, to_newest)), older.map(|href| (href, to_older)));
     let (left, right) = if calendar { (older, newest) } else { (newest, older) };
     view! {
-        <nav class="pagination" aria-label="Pages">
+        <nav class="pagination" aria-label=t!(controls.pagination_label)>
             {given(summary).map(|summary| view! { <p>{summary}</p> })}
             <div class="actions">
                 {left.map(|(href, says)| view! { <LinkButton href size=Size::Small icon=Glyph::ChevronLeft>{says}</LinkButton> })}

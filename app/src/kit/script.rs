@@ -2,6 +2,9 @@
 //!
 //! A script defines one custom element. The server renders its whole content, so that it works without the script;
 //! the script adds what only a browser can do.
+//!
+//! A script has no words of its own. It reads them from `data-says-…` attributes. A value that only the script knows
+//! stays a placeholder: `t!(controls.found, count = "{count}")`.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 

@@ -10,11 +10,10 @@ pub fn relative(at: DateTime<Utc>, now: DateTime<Utc>) -> String {
     let distance = now - at;
     let ahead = distance < TimeDelta::zero();
     // What was given 24 hours a moment ago is due in 1 day, not in 23 hours.
-    let (number, unit) = in_one_unit(if ahead { distance.abs() + TimeDelta::seconds(59) } else { distance });
-    match number {
-        0 => "just now".to_owned(),
-        _ if ahead => format!("in {}", counted(number, unit)),
-        _ => format!("{} ago", counted(number, unit)),
+    match in_one_unit(if ahead { distance.abs() + TimeDelta::seconds(59) } else { distance }) {
+        None => t!(time.just_now).to_owned(),
+        Some(length) if ahead => t!(time.ahead, length),
+        Some(length) => t!(time.ago, length),
     }
 }
 
@@ -26,18 +25,16 @@ where
     at.format("%-d %b %Y, %H:%M %Z").to_string()
 }
 
-fn in_one_unit(length: TimeDelta) -> (i64, &'static str) {
+/// A length in its largest unit. Less than a minute has none.
+fn in_one_unit(length: TimeDelta) -> Option<String> {
     match (length.num_minutes(), length.num_hours(), length.num_days()) {
-        (minutes, 0, _) => (minutes, "minute"),
-        (_, hours, 0) => (hours, "hour"),
-        (_, _, days @ ..60) => (days, "day"),
-        (_, _, days @ ..730) => (days / 30, "month"),
-        (_, _, days) => (days / 365, "year"),
+        (0, _, _) => None,
+        (count, 0, _) => Some(t!(time.minutes, count)),
+        (_, count, 0) => Some(t!(time.hours, count)),
+        (_, _, count @ ..60) => Some(t!(time.days, count)),
+        (_, _, days @ ..730) => Some(t!(time.months, count = days / 30)),
+        (_, _, days) => Some(t!(time.years, count = days / 365)),
     }
-}
-
-fn counted(number: i64, unit: &str) -> String {
-    format!("{number} {unit}{}", if number == 1 { "" } else { "s" })
 }
 
 /// A point in time: relative to now, with the whole date on hover and for screen readers. The whole date is in the zone

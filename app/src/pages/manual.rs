@@ -141,7 +141,15 @@ fn TextPage(page: &'static Page) -> impl IntoView {
             <PageHeader title=page.heading() breadcrumb=trail() />
         </div>
         {parts}
-        <article class="manual-text" inner_html=page.html.as_str()></article>
+        // One set of words serves all its copy buttons.
+        <article
+            class="manual-text"
+            data-says-copied=t!(controls.copied)
+            data-says-copied-status=t!(controls.copied_status)
+            data-says-not-copied=t!(controls.not_copied)
+            data-says-not-copied-status=t!(controls.not_copied_status)
+            inner_html=page.html.as_str()
+        ></article>
         <CopyScript />
     }
 }

@@ -33,7 +33,7 @@ pub async fn allow_joining(
     };
     let saved = rules::edit(&system()?, &caller().await?, confirmed, add).await;
     saved.map_err(|error| of_one_rule(error.into()))?;
-    form::done(PAGE, "Rule added. It counts from the next login.");
+    form::done(PAGE, t!(single_sign_on.rule_added));
     Ok(())
 }
 
@@ -51,7 +51,7 @@ pub async fn disallow_joining(
         body
     };
     rules::edit(&system()?, &caller().await?, confirmed, remove).await?;
-    form::done(PAGE, "Rule removed. People who joined stay.");
+    form::done(PAGE, t!(single_sign_on.rule_removed));
     Ok(())
 }
 
@@ -78,7 +78,7 @@ pub async fn map_group(
     };
     let saved = rules::edit(&system()?, &caller().await?, confirmed, replace).await;
     saved.map_err(|error| of_one_rule(error.into()))?;
-    form::done(PAGE, &format!("The group {} was saved.", rule.group));
+    form::done(PAGE, &t!(single_sign_on.group_saved, group = rule.group));
     Ok(())
 }
 
@@ -97,7 +97,7 @@ pub async fn unmap_group(
         body
     };
     rules::edit(&system()?, &caller().await?, confirmed, remove).await?;
-    form::done(PAGE, "The group was removed. Its people keep their teams and org roles.");
+    form::done(PAGE, t!(single_sign_on.group_removed));
     Ok(())
 }
 
@@ -117,7 +117,7 @@ pub async fn connect_scim(
     let body = ScimBody { provider: Some(provider), org_role };
     let key = Idempotency::of_form(&once, "SCIM token", &body)?;
     match scim::connect(&system, &caller, &body, key.as_ref()).await {
-        Ok(token) => form::done_with_secret(PAGE, "SCIM token created.", token.secret),
+        Ok(token) => form::done_with_secret(PAGE, t!(single_sign_on.token_created), token.secret),
         Err(error) => {
             form::made_before(&system, &caller, key.as_ref(), error).await?;
             form::done(PAGE, "");
@@ -133,7 +133,7 @@ pub async fn connect_scim(
 #[server(endpoint = "single-sign-on/disconnect-scim")]
 pub async fn disconnect_scim(#[server(default)] provider: String) -> Result<(), Refused> {
     scim::disconnect(&system()?, &caller().await?, Some(&provider)).await?;
-    form::done(PAGE, "SCIM is off. From now on, deactivate people here when they leave.");
+    form::done(PAGE, t!(single_sign_on.turned_off));
     Ok(())
 }
 

@@ -96,7 +96,7 @@ async fn figures(
 fn last_day(until: Option<NaiveDate>, facts: &Facts, now: Timestamp) -> Result<NaiveDate, Error> {
     let today = now.with_timezone(&facts.settings.timezone).date_naive();
     match until {
-        Some(day) if day > today => Err(Error::field("until", "must not be after today")),
+        Some(day) if day > today => Err(Error::field("until", t!(insights.until_in_future))),
         Some(day) => Ok(day.max(NaiveDate::default())),
         None => Ok(today),
     }
@@ -141,12 +141,12 @@ fn groups<K>(parts: &BTreeMap<K, Waits>, name: impl Fn(&K) -> Ref) -> Vec<GroupV
 
 async fn policies(tx: &Tx, organization: OrganizationId, total: &Counts) -> Result<Vec<GroupView>, Error> {
     let names = stored::policy_names(tx, organization, total.policies.keys().copied()).await?;
-    Ok(groups(&total.policies, |id| Ref::new(id.0, names.get(id).map_or("a former policy", String::as_str))))
+    Ok(groups(&total.policies, |id| Ref::new(id.0, names.get(id).map_or(t!(insights.former_policy), String::as_str))))
 }
 
 async fn projects(tx: &Tx, organization: OrganizationId, total: &Counts) -> Result<Vec<GroupView>, Error> {
     let names = stored::project_names(tx, organization, total.projects.keys().copied()).await?;
-    Ok(groups(&total.projects, |id| Ref::new(id.0, names.get(id).map_or("a former project", String::as_str))))
+    Ok(groups(&total.projects, |id| Ref::new(id.0, names.get(id).map_or(t!(insights.former_project), String::as_str))))
 }
 
 /// How many requests are pending, by age.

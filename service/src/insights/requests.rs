@@ -61,7 +61,7 @@ pub async fn requests(
     let from = filter.from.map_or_else(|| Period::Month.until(until).from, |day| day.max(NaiveDate::default()));
     let span = Span { from, until };
     if span.from > span.until {
-        return Err(Error::field("from", "must not be after `until`"));
+        return Err(Error::field("from", t!(insights.from_after_until)));
     }
     let which = Which {
         part: part_id(filter.part, caller.organization),

@@ -23,7 +23,17 @@ pub fn PasskeyStep(
 ) -> impl IntoView {
     let action = if create { form::action::<PasskeyToCreate>() } else { form::action::<PasskeyToUse>() };
     view! {
-        <passkey-step action=action create=create only=given(only)>
+        <passkey-step
+            action=action
+            create=create
+            only=given(only)
+            data-says-unavailable=t!(second_factor.passkey_unavailable)
+            data-says-none=t!(second_factor.passkey_none)
+            data-says-exists=t!(second_factor.passkey_exists)
+            data-says-wrong-host=t!(second_factor.passkey_wrong_host)
+            data-says-cancelled=t!(second_factor.passkey_cancelled)
+            data-says-failed=t!(second_factor.passkey_failed)
+        >
             <input type="hidden" name="passkey" />
             <p class="field-error" role="alert">{error}</p>
             <noscript><p class="field-hint">{t!(second_factor.needs_javascript)}</p></noscript>

@@ -2,6 +2,7 @@
 
 use governance::wire::insights::LengthView;
 use leptos::prelude::*;
+use words::view;
 
 /// Two lengths on one line: half of all requests within the dark part, 90% within the whole. The words stand beside it.
 #[component]
@@ -32,7 +33,7 @@ pub fn Legend() -> impl IntoView {
             </span>
         }
     };
-    view! { <p class="legend">{line("bar-median", "Median")} {line("bar-p90", "90% within")}</p> }
+    view! { <p class="legend">{line("bar-median", t!(insights.legend_median))} {line("bar-p90", t!(insights.legend_p90))}</p> }
 }
 
 /// How much of a hundred a figure fills; what is there can be seen.

@@ -2,6 +2,7 @@
 
 use governance::wire::insights::LengthView;
 use leptos::prelude::*;
+use words::view;
 
 use super::bar::share;
 use super::length::short;
@@ -57,7 +58,7 @@ pub fn Chart(
     view! {
         <div class="chart">
             <h3 class="chart-title">{title}</h3>
-            <p class="chart-most">{slowest.map_or_else(|| "No requests".to_owned(), short)}</p>
+            <p class="chart-most">{slowest.map_or_else(|| t!(insights.chart_empty).to_owned(), short)}</p>
             <ol class=class>{columns}</ol>
         </div>
     }

@@ -2,8 +2,12 @@
 
 use governance::insights::Age;
 
+const MINUTE: u64 = 60;
+const HOUR: u64 = 60 * MINUTE;
+const DAY: u64 = 24 * HOUR;
+
 /// The units, in seconds.
-const UNITS: [(u64, &str); 4] = [(24 * 3600, "d"), (3600, "h"), (60, "min"), (1, "s")];
+const UNITS: [u64; 4] = [DAY, HOUR, MINUTE, 1];
 
 /// A length of time with its two largest units: "2 d 4 h", "35 min". Below a minute, seconds.
 pub fn short(seconds: u64) -> String {
@@ -13,22 +17,31 @@ pub fn short(seconds: u64) -> String {
         60..86_400 => (seconds + 30) / 60 * 60,
         _ => (seconds + 1800) / 3600 * 3600,
     };
-    let Some(first) = UNITS.iter().position(|(unit, _)| seconds >= *unit) else { return "0 s".to_owned() };
+    let Some(first) = UNITS.iter().position(|&unit| seconds >= unit) else { return in_unit(0, 1) };
     let mut rest = seconds;
-    let parts = UNITS[first..].iter().take(2).filter_map(|(unit, word)| {
+    let parts = UNITS[first..].iter().take(2).filter_map(|&unit| {
         let count = rest / unit;
         rest %= unit;
-        (count > 0).then(|| format!("{count} {word}"))
+        (count > 0).then(|| in_unit(count, unit))
     });
     parts.collect::<Vec<_>>().join(" ")
+}
+
+fn in_unit(count: u64, unit: u64) -> String {
+    match unit {
+        DAY => t!(insights.days, count),
+        HOUR => t!(insights.hours, count),
+        MINUTE => t!(insights.minutes, count),
+        _ => t!(insights.seconds, count),
+    }
 }
 
 /// A range of ages: "1 h to 4 h".
 pub fn age_range(age: Age) -> String {
     match (age.min_seconds(), age.max_seconds()) {
-        (0, Some(until)) => format!("Less than {}", short(until)),
-        (from, Some(until)) => format!("{} to {}", short(from), short(until)),
-        (from, None) => format!("{} or more", short(from)),
+        (0, Some(until)) => t!(insights.age_under, length = short(until)),
+        (from, Some(until)) => t!(insights.age_between, from = short(from), until = short(until)),
+        (from, None) => t!(insights.age_over, length = short(from)),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use governance::wire::insights::{GroupView, LengthView, WaitsView};
 use leptos::prelude::*;
+use words::view;
 
 use super::bar::Bar;
 use super::length::short;
@@ -24,13 +25,13 @@ pub fn StepTable(
     });
     let rows: Vec<_> = rows.collect();
     let columns = vec![
-        Column::text("Days"),
-        Column::number("Decided"),
-        Column::number("First review"),
-        Column::number("Decision"),
-        Column::number("90% within"),
+        Column::text(t!(insights.days_column)),
+        Column::number(t!(insights.decided_column)),
+        Column::number(t!(insights.first_review_column)),
+        Column::number(t!(insights.decision_column)),
+        Column::number(t!(insights.p90_column)),
     ];
-    view! { <div class="waits"><Table caption="How long requests waited" columns>{rows}</Table></div> }
+    view! { <div class="waits"><Table caption=t!(insights.table_caption) columns>{rows}</Table></div> }
 }
 
 /// The waits of policies, teams or projects, each with a bar, the one with the most requests first.
@@ -56,13 +57,13 @@ pub fn GroupTable(
     let rows: Vec<_> = rows.collect();
     let columns = vec![
         Column::text(name),
-        Column::number("Decided"),
-        Column::number("First review"),
-        Column::number("Decision"),
-        Column::number("90% within"),
-        Column::text("Time to decision"),
+        Column::number(t!(insights.decided_column)),
+        Column::number(t!(insights.first_review_column)),
+        Column::number(t!(insights.decision_column)),
+        Column::number(t!(insights.p90_column)),
+        Column::text(t!(insights.time_to_decision)),
     ];
-    let caption = format!("How long requests waited, by {}", name.to_lowercase());
+    let caption = t!(insights.group_caption, group = name.to_lowercase());
     view! { <div class="waits waits-groups"><Table caption columns>{rows}</Table></div> }
 }
 
@@ -73,10 +74,10 @@ fn figures(waits: &WaitsView) -> AnyView {
         length.map_or_else(|| "–".to_owned(), |length| short(which(length)))
     };
     view! {
-        <Cell label="Decided" number=true>{waits.decided}</Cell>
-        <Cell label="First review" number=true>{told(waits.first_review, |length| length.median_seconds)}</Cell>
-        <Cell label="Decision" number=true>{told(waits.decision, |length| length.median_seconds)}</Cell>
-        <Cell label="90% within" number=true>{told(waits.decision, |length| length.p90_seconds)}</Cell>
+        <Cell label=t!(insights.decided_column) number=true>{waits.decided}</Cell>
+        <Cell label=t!(insights.first_review_column) number=true>{told(waits.first_review, |length| length.median_seconds)}</Cell>
+        <Cell label=t!(insights.decision_column) number=true>{told(waits.decision, |length| length.median_seconds)}</Cell>
+        <Cell label=t!(insights.p90_column) number=true>{told(waits.decision, |length| length.p90_seconds)}</Cell>
     }
     .into_any()
 }

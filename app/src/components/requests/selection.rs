@@ -22,6 +22,8 @@ pub fn Selection(
             most=TOGETHER_MOST.to_string()
             other-action=t!(inbox.different_action)
             other-payload=t!(inbox.different_payload)
+            data-says-selected=t!(inbox.selected, count = "{count}")
+            data-says-select-alike=t!(inbox.select_alike, count = "{count}")
         >
             <form id=SELECTION method="get" action="/approvals/bulk" class="selection">
                 <p class="sr-only" role="status"></p>

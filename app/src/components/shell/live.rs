@@ -2,6 +2,7 @@
 
 use governance::ids::MemberId;
 use leptos::prelude::*;
+use words::view;
 
 use crate::kit::Script;
 use crate::kit::script::versioned;
@@ -31,6 +32,9 @@ pub(super) fn Live(from: LiveFrom) -> impl IntoView {
             data-me=from.me.to_string()
             data-follow=follow
             data-waiting=from.waiting.to_string()
+            data-says-news=t!(frame.live_news, event = "{event}")
+            data-says-more-news=t!(frame.live_more_news, event = "{event}", count = "{count}")
+            data-says-gone=t!(frame.live_gone)
         ></div>
         <Script name="live.js" text=include_str!("../../../../public/live.js") />
     }

@@ -122,7 +122,13 @@ fn inbox(data: Inbox) -> impl IntoView {
             <div id="inbox-found" class="stack" data-found=says>
                 <FilterChips filters clear=whole />
                 <div>
-                    <p class="live-more" data-live-more=LIVE hidden=true>
+                    <p
+                        class="live-more"
+                        data-live-more=LIVE
+                        data-says-one=t!(inbox.arrived_one)
+                        data-says-other=t!(inbox.arrived_other, count = "{count}")
+                        hidden=true
+                    >
                         <a class="btn btn-primary" href=fresh><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
                     </p>
                     <Card flush=true><div id=LIVE data-live-list="">{list}</div></Card>

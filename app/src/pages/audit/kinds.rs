@@ -86,7 +86,7 @@ pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
     view! {
         <div class="kinds">
             <Menu id="kinds" label=t!(audit.kinds_label) button=button.into_any() class="btn btn-secondary">
-                <choice-search>
+                <choice-search data-says-found=t!(controls.found, count = "{count}") data-says-none=t!(controls.nothing_found)>
                     <input type="search" class="input" placeholder=t!(audit.search_kinds) aria-label=t!(audit.search_kinds) autocomplete="off" hidden=true />
                     <span class="sr-only" role="status"></span>
                     {areas}

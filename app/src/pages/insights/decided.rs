@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use service::insights::{Part, RequestFilter};
 use service::page::Seek;
+use words::view;
 
 use super::filters::in_words;
 use crate::components::insights::short;
@@ -34,19 +35,19 @@ struct Labels {
 }
 
 const DECIDED: Labels = Labels {
-    title: "Decided requests",
-    empty_title: "No decided requests",
-    empty_text: "No one approved or rejected such a request on these days.",
-    day: "Decided",
-    wait: "Decision",
+    title: t!(insights.decided_title),
+    empty_title: t!(insights.no_decided_title),
+    empty_text: t!(insights.no_decided_text),
+    day: t!(insights.decided_column),
+    wait: t!(insights.decision_column),
 };
 
 const EXPIRED: Labels = Labels {
-    title: "Expired requests",
-    empty_title: "No expired requests",
-    empty_text: "No request expired without a decision on these days.",
-    day: "Expired",
-    wait: "Waited",
+    title: t!(insights.expired_title),
+    empty_title: t!(insights.no_expired_title),
+    empty_text: t!(insights.no_expired_text),
+    day: t!(insights.expired_column),
+    wait: t!(insights.waited_column),
 };
 
 struct Decided {
@@ -108,7 +109,11 @@ fn show(data: Decided) -> impl IntoView {
     };
     let newest = further.then(|| at(None));
     let older = found.next.as_deref().map(|next| at(Some(next)));
-    let review = if matches!(filter.part, Some(Part::QuickApprover(_))) { "Approval" } else { "First review" };
+    let review = if matches!(filter.part, Some(Part::QuickApprover(_))) {
+        t!(insights.approval_column)
+    } else {
+        t!(insights.first_review_column)
+    };
     let labels = if filter.part == Some(Part::Expired) { EXPIRED } else { DECIDED };
     let count = found.items.len();
     let list = if found.items.is_empty() {
@@ -122,8 +127,8 @@ fn show(data: Decided) -> impl IntoView {
         .into_any()
     } else {
         let columns = vec![
-            Column::text("Request"),
-            Column::text("Requester"),
+            Column::text(t!(insights.request_column)),
+            Column::text(t!(insights.requester_column)),
             Column::text(labels.day),
             Column::number(review),
             Column::number(labels.wait),
@@ -137,10 +142,10 @@ fn show(data: Decided) -> impl IntoView {
             <PageHeader
                 title=labels.title
                 description=describe(&filter, span)
-                breadcrumb=vec![Crumb::new("Insights", "/insights")]
+                breadcrumb=vec![Crumb::new(t!(insights.title), "/insights")]
             />
             <Card flush=true>{list}</Card>
-            <Pagination newest older summary=format!("{count} {}", if count == 1 { "request" } else { "requests" }) />
+            <Pagination newest older summary=t!(insights.requests, count) />
         </div>
     }
 }
@@ -149,16 +154,14 @@ fn show(data: Decided) -> impl IntoView {
 fn describe(filter: &RequestFilter, span: Span) -> String {
     let whose = match filter.part {
         None => String::new(),
-        Some(Part::Policy(_)) => ", for one policy".to_owned(),
-        Some(Part::Team(_)) => ", reviewed by one team".to_owned(),
-        Some(Part::Project(_)) => ", in one project".to_owned(),
-        Some(Part::QuickApprover(_)) => {
-            format!(", approved by one person within {QUICK_SECONDS} seconds of being created")
-        }
-        Some(Part::Pair { .. }) => ", requested by one person and approved by another".to_owned(),
-        Some(Part::Expired) => ", expired before anyone decided".to_owned(),
+        Some(Part::Policy(_)) => t!(insights.only_policy).to_owned(),
+        Some(Part::Team(_)) => t!(insights.only_team).to_owned(),
+        Some(Part::Project(_)) => t!(insights.only_project).to_owned(),
+        Some(Part::QuickApprover(_)) => t!(insights.only_quick, seconds = QUICK_SECONDS),
+        Some(Part::Pair { .. }) => t!(insights.only_pair).to_owned(),
+        Some(Part::Expired) => t!(insights.only_expired).to_owned(),
     };
-    let slow = filter.at_least.map(|seconds| format!(", after waiting {} or more", short(seconds)));
+    let slow = filter.at_least.map(|seconds| t!(insights.after_waiting, length = short(seconds)));
     format!("{}{whose}{}", in_words(span), slow.unwrap_or_default())
 }
 
@@ -167,7 +170,7 @@ fn row(request: DecidedView, review: &'static str, labels: Labels) -> impl IntoV
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/approvals/{}", request.id)>{headline}</a></Cell>
-            <Cell label="Requester">{visible(&request.requester.name).0}</Cell>
+            <Cell label=t!(insights.requester_column)>{visible(&request.requester.name).0}</Cell>
             <Cell label=labels.day>{request.decided_on.format("%-d %b %Y").to_string()}</Cell>
             <Cell label=review number=true>{request.review_seconds.map_or_else(|| "–".to_owned(), short)}</Cell>
             <Cell label=labels.wait number=true>{short(request.decision_seconds)}</Cell>

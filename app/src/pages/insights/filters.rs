@@ -68,7 +68,11 @@ pub fn pair_requests(span: Span, requester: Uuid, approver: Uuid) -> String {
 /// Days in words: "25 Nov 2026 to 22 Dec 2026".
 pub fn in_words(span: Span) -> String {
     let day = |day: NaiveDate| day.format("%-d %b %Y").to_string();
-    if span.from == span.until { day(span.from) } else { format!("{} to {}", day(span.from), day(span.until)) }
+    if span.from == span.until {
+        day(span.from)
+    } else {
+        t!(insights.day_range, from = day(span.from), until = day(span.until))
+    }
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use governance::insights::{Period, Span};
 use governance::wire::insights::{GroupView, InsightsView, LengthView, StepView, WaitsView};
 use leptos::prelude::*;
 use leptos_meta::Title;
+use words::view;
 
 use super::filters::{Wanted, in_words, requests};
 use super::signals::{BreakGlass, Patterns, Pending, Unused};
@@ -31,17 +32,17 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
     let span = Span { from: view.from, until: view.until };
     let tabs = Period::ALL.map(|period| {
         let label = match period {
-            Period::Week => "7 days",
-            Period::Month => "4 weeks",
-            Period::Quarter => "13 weeks",
+            Period::Week => t!(insights.week),
+            Period::Month => t!(insights.month),
+            Period::Quarter => t!(insights.quarter),
         };
         Tab::new(label, Wanted { period, ..wanted }.page(), period == wanted.period)
     });
-    let export = view! { <LinkButton href=wanted.export() icon=Glyph::Download>"Export CSV"</LinkButton> };
+    let export = view! { <LinkButton href=wanted.export() icon=Glyph::Download>{t!(insights.export)}</LinkButton> };
     let counting = view.counting.then(|| {
         view! {
-            <Notice title="Still counting">
-                <p>"Older requests are being added. Some figures will change."</p>
+            <Notice title=t!(insights.counting_title)>
+                <p>{t!(insights.counting_text)}</p>
             </Notice>
         }
     });
@@ -51,8 +52,8 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
             <Card>
                 <EmptyState
                     icon=Glyph::ChartColumn
-                    title="No decisions in this period"
-                    text="When people approve or reject requests, you see here how long that takes."
+                    title=t!(insights.empty_title)
+                    text=t!(insights.empty_text)
                 />
             </Card>
         }
@@ -61,20 +62,20 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
         decisions(&view, span)
     };
     view! {
-        <Title text="Insights" />
+        <Title text=t!(insights.title) />
         <div class="page">
             <PageHeader
-                title="Insights"
-                description="How long requests wait for people, and what is worth a look."
+                title=t!(insights.title)
+                description=t!(insights.description)
                 actions=export.into_any()
             />
-            <Tabs label="Period" tabs=tabs.to_vec() />
+            <Tabs label=t!(insights.period_label) tabs=tabs.to_vec() />
             {counting}
             <Pagination
                 newest=wanted.until.map(|_| wanted.latest().page())
                 older=Some(wanted.before(span.from).page())
-                to_newest="Latest"
-                to_older="Earlier"
+                to_newest=t!(insights.latest)
+                to_older=t!(insights.earlier)
                 calendar=true
                 summary=in_words(span)
             />
@@ -91,26 +92,42 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
 /// The figures that matter most, each with the way to its requests.
 fn figures(view: &InsightsView, span: Span) -> AnyView {
     let decided = requests(span, None);
-    let slow = |length: Option<LengthView>| length.map(|length| format!("90% within {}", short(length.p90_seconds)));
+    let slow =
+        |length: Option<LengthView>| length.map(|length| t!(insights.p90_note, length = short(length.p90_seconds)));
     let median =
         |length: Option<LengthView>| length.map_or_else(|| "–".to_owned(), |length| short(length.median_seconds));
     let pending: u64 = view.pending.iter().map(|age| age.count).sum();
     let old: u64 = view.pending.iter().filter(|age| age.from_seconds >= 24 * 3600).map(|age| age.count).sum();
     let expired = requests(span, Some(("expired", "true".to_owned())));
     let all = [
-        ("Decided", view.waits.decided.to_string(), format!("{} rejected", view.ended.rejected), decided.clone()),
         (
-            "Time to first review",
+            t!(insights.decided),
+            view.waits.decided.to_string(),
+            t!(insights.rejected_note, count = view.ended.rejected),
+            decided.clone(),
+        ),
+        (
+            t!(insights.time_to_first_review),
             median(view.waits.first_review),
             slow(view.waits.first_review).unwrap_or_default(),
             decided.clone(),
         ),
-        ("Time to decision", median(view.waits.decision), slow(view.waits.decision).unwrap_or_default(), decided),
-        ("Expired", view.ended.expired.to_string(), format!("{} cancelled", view.ended.cancelled), expired),
         (
-            "Pending now",
+            t!(insights.time_to_decision),
+            median(view.waits.decision),
+            slow(view.waits.decision).unwrap_or_default(),
+            decided,
+        ),
+        (
+            t!(insights.expired),
+            view.ended.expired.to_string(),
+            t!(insights.cancelled_note, count = view.ended.cancelled),
+            expired,
+        ),
+        (
+            t!(insights.pending_now),
             pending.to_string(),
-            format!("{old} for more than a day"),
+            t!(insights.old_note, count = old),
             "/approvals?view=pending&order=oldest".to_owned(),
         ),
     ];
@@ -137,26 +154,26 @@ fn decisions(view: &InsightsView, span: Span) -> AnyView {
         .map(|(field, all)| groups(field, all));
     let teams = (!teams.is_empty()).then(|| {
         view! {
-            <Card title="By team" description="Teams of the people who reviewed." flush=true>
-                <GroupTable name="Team" groups=teams />
+            <Card title=t!(insights.by_team) description=t!(insights.by_team_description) flush=true>
+                <GroupTable name=t!(insights.team_column) groups=teams />
             </Card>
         }
     });
     let projects = (!projects.is_empty()).then(|| {
-        view! { <Card title="By project" flush=true><GroupTable name="Project" groups=projects /></Card> }
+        view! { <Card title=t!(insights.by_project) flush=true><GroupTable name=t!(insights.project_column) groups=projects /></Card> }
     });
     view! {
-        <Card title="Waiting time">
+        <Card title=t!(insights.charts_title)>
             <div class="stack">
                 <div class="charts">
-                    <Chart title="Until the first review" steps=reviews />
-                    <Chart title="Until the decision" steps=decisions />
+                    <Chart title=t!(insights.review_chart) steps=reviews />
+                    <Chart title=t!(insights.decision_chart) steps=decisions />
                 </div>
                 <Legend />
-                <Disclosure summary="Show as table"><StepTable steps=table /></Disclosure>
+                <Disclosure summary=t!(insights.show_table)><StepTable steps=table /></Disclosure>
             </div>
         </Card>
-        <Card title="By policy" flush=true><GroupTable name="Policy" groups=policies /></Card>
+        <Card title=t!(insights.by_policy) flush=true><GroupTable name=t!(insights.policy_column) groups=policies /></Card>
         {teams}
         {projects}
     }
@@ -166,21 +183,17 @@ fn decisions(view: &InsightsView, span: Span) -> AnyView {
 /// A column of a chart.
 fn step(one: &StepView, length: Option<LengthView>) -> Step {
     let days = Span { from: one.from, until: one.until };
-    let told = match length {
-        Some(length) => format!(
-            "median {}, 90% within {}, {} decided",
-            short(length.median_seconds),
-            short(length.p90_seconds),
-            one.waits.decided
+    let says = match length {
+        Some(length) => t!(
+            insights.chart_step,
+            days = in_words(days),
+            median = short(length.median_seconds),
+            p90 = short(length.p90_seconds),
+            count = one.waits.decided
         ),
-        None => "no requests".to_owned(),
+        None => t!(insights.chart_step_empty, days = in_words(days)),
     };
-    Step {
-        date: one.from.format("%-d %b").to_string(),
-        says: format!("{}: {told}", in_words(days)),
-        href: requests(days, None),
-        length,
-    }
+    Step { date: one.from.format("%-d %b").to_string(), says, href: requests(days, None), length }
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use governance::insights::{Age, QUICK_SECONDS, Span};
 use governance::wire::Ref;
 use governance::wire::insights::{AgeView, BreakGlassFigures, LengthView, PairView, QuickView};
 use leptos::prelude::*;
+use words::view;
 
 use super::filters::{pair_requests, requests};
 use crate::components::insights::{Bar, age_range, short};
@@ -23,16 +24,20 @@ pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
         view! {
             <Row>
                 <Cell><a class="cell-title" href=href>{name}</a></Cell>
-                <Cell label="Requests" number=true>{age.count}</Cell>
+                <Cell label=t!(insights.requests_column) number=true>{age.count}</Cell>
                 <Cell><Bar length most=all /></Cell>
             </Row>
         }
     });
     let rows: Vec<_> = rows.collect();
-    let columns = vec![Column::text("Waiting for"), Column::number("Requests"), Column::text("Share")];
+    let columns = vec![
+        Column::text(t!(insights.age_column)),
+        Column::number(t!(insights.requests_column)),
+        Column::text(t!(insights.share_column)),
+    ];
     view! {
-        <Card title="Pending now" flush=true>
-            <div class="waits waits-ages"><Table caption="Pending requests by age" columns>{rows}</Table></div>
+        <Card title=t!(insights.pending_now) flush=true>
+            <div class="waits waits-ages"><Table caption=t!(insights.ages_caption) columns>{rows}</Table></div>
         </Card>
     }
 }
@@ -40,25 +45,20 @@ pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
 /// Approvals within seconds, and pairs of people who approve each other's requests.
 #[component]
 pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) -> impl IntoView {
-    let nothing = (quick.is_empty() && pairs.is_empty())
-        .then(|| view! { <p class="text-muted">"Nothing stands out in this period."</p> });
+    let nothing =
+        (quick.is_empty() && pairs.is_empty()).then(|| view! { <p class="text-muted">{t!(insights.no_patterns)}</p> });
     let quick = quick.into_iter().map(|one| {
         let href = requests(span, Some(("quickApprover", one.member.id.to_string())));
-        let says =
-            format!("{} of {} approvals within {QUICK_SECONDS} seconds of the request", one.quick, one.approvals);
+        let says = t!(insights.quick_approvals, quick = one.quick, approvals = one.approvals, seconds = QUICK_SECONDS);
         let name = visible(&one.member.name).0;
         view! { <li><span dir="auto">{name}</span> ": " <a class="link" href=href>{says}</a></li> }.into_any()
     });
-    let quick = section(
-        "Approved within seconds",
-        Some("Counted from when the request was created. Reading time isn't measured."),
-        quick.collect(),
-    );
-    let pairs = section("Approve each other’s requests", None, pairs.into_iter().map(|one| pair(one, span)).collect());
+    let quick = section(t!(insights.quick_title), Some(t!(insights.quick_note)), quick.collect());
+    let pairs = section(t!(insights.pairs_title), None, pairs.into_iter().map(|one| pair(one, span)).collect());
     view! {
         <Card
-            title="Worth a look"
-            description="Often there's a good reason: two people on call, or a change that was discussed before."
+            title=t!(insights.patterns_title)
+            description=t!(insights.patterns_description)
         >
             <div class="stack">{nothing} {quick} {pairs}</div>
         </Card>
@@ -70,7 +70,13 @@ fn pair(pair: PairView, span: Span) -> AnyView {
     let sides = pair.sides.iter().zip(pair.sides.iter().rev()).map(|(side, approver)| {
         let (name, other) = (visible(&side.member.name).0, visible(&approver.member.name).0);
         let href = pair_requests(span, side.member.id, approver.member.id);
-        let says = format!("{other} approved {} of {} requests by {name}", side.by_the_other, side.requests);
+        let says = t!(
+            insights.pair_approvals,
+            approver = other,
+            approved = side.by_the_other,
+            requests = side.requests,
+            requester = name
+        );
         view! { <li><a class="link" href=href dir="auto">{says}</a></li> }
     });
     sides.collect_view().into_any()
@@ -96,14 +102,14 @@ pub(super) fn BreakGlass(figures: BreakGlassFigures, span: Span) -> impl IntoVie
     let BreakGlassFigures { sessions, active_seconds, longest_seconds, overdue_reviews } = figures;
     let (from, until) = (span.from.to_string(), span.until.to_string());
     let href = link("/break-glass", &[("from", Some(from.as_str())), ("until", Some(until.as_str()))]);
-    let all = view! { <LinkButton href size=Size::Small>"View sessions"</LinkButton> };
+    let all = view! { <LinkButton href size=Size::Small>{t!(insights.view_sessions)}</LinkButton> };
     view! {
-        <Card title="Break-glass" actions=all.into_any()>
+        <Card title=t!(insights.break_glass_title) actions=all.into_any()>
             <div class="figures">
-                <Stat label="Sessions" value=sessions.to_string() />
-                <Stat label="Active in all" value=short(active_seconds) />
-                <Stat label="Longest" value=short(longest_seconds) />
-                <Stat label="Overdue reviews" value=overdue_reviews.to_string() note="Now, from any period" />
+                <Stat label=t!(insights.sessions) value=sessions.to_string() />
+                <Stat label=t!(insights.active_total) value=short(active_seconds) />
+                <Stat label=t!(insights.longest) value=short(longest_seconds) />
+                <Stat label=t!(insights.overdue_reviews) value=overdue_reviews.to_string() note=t!(insights.overdue_note) />
             </div>
         </Card>
     }
@@ -120,8 +126,8 @@ pub(super) fn Unused(policies: Vec<Ref>) -> impl IntoView {
         let policies: Vec<_> = policies.collect();
         view! {
             <Card
-                title="Policies that never applied"
-                description="They are in use, but no request has needed them yet. Check where and when they apply."
+                title=t!(insights.unused_title)
+                description=t!(insights.unused_description)
             >
                 <ul class="grid gap-1">{policies}</ul>
             </Card>

@@ -3,6 +3,7 @@
 use governance::wire::directory::OrgRoleView;
 use governance::wire::single_sign_on::{ProviderView, ScimView};
 use leptos::prelude::*;
+use words::view;
 
 use super::single_sign_on::RoleSelect;
 use crate::components::ShownOnce;
@@ -18,23 +19,23 @@ pub(super) fn ScimOutcome(url: Option<String>) -> impl IntoView {
     let token = form::secret().zip(url).map(|(secret, url)| {
         view! {
             <ShownOnce
-                title="Your SCIM token"
-                text="Enter this token and the base URL at your provider now. You won't see the token again."
+                title=t!(single_sign_on.token_title)
+                text=t!(single_sign_on.token_text)
                 secret
-                copy="Copy token"
+                copy=t!(single_sign_on.copy_token)
             >
                 <div class="grid gap-2">
-                    <p class="field-label">"Base URL"</p>
+                    <p class="field-label">{t!(single_sign_on.base_url)}</p>
                     <code class="secret">{url.clone()}</code>
-                    <div class="actions"><CopyButton text=url label="Copy URL".to_owned() /></div>
+                    <div class="actions"><CopyButton text=url label=t!(single_sign_on.copy_url).to_owned() /></div>
                 </div>
             </ShownOnce>
         }
     });
-    let labels = [("provider", "Provider"), ("orgRole", "Org role")];
+    let labels = [("provider", t!(single_sign_on.provider)), ("orgRole", t!(single_sign_on.org_role))];
     view! {
-        <ErrorSummary title="The SCIM token wasn't created" errors={form::of::<ConnectScim>().problems(&labels)} />
-        <ErrorSummary title="SCIM wasn't turned off" errors={form::of::<DisconnectScim>().problems(&labels)} />
+        <ErrorSummary title=t!(single_sign_on.token_not_created) errors={form::of::<ConnectScim>().problems(&labels)} />
+        <ErrorSummary title=t!(single_sign_on.not_turned_off) errors={form::of::<DisconnectScim>().problems(&labels)} />
         {token}
     }
 }
@@ -52,38 +53,40 @@ pub(super) fn ScimCards(
     let on = connected.iter().map(|scim| (scim.provider.clone(), Some(scim.clone())));
     let card = |(index, (provider, scim)): (usize, (String, Option<ScimView>))| {
         let id = format!("scim-{index}");
-        let title = format!("Sync people from {provider}");
-        let description =
-            format!("With SCIM, {provider} adds members, updates their groups and deactivates people who leave.");
+        let title = t!(single_sign_on.scim_title, provider);
+        let description = t!(single_sign_on.scim_description, provider);
         let forms = match &scim {
-            _ if !is_owner => view! { <p class="text-muted">"Only owners can set up SCIM."</p> }.into_any(),
+            _ if !is_owner => view! { <p class="text-muted">{t!(single_sign_on.owners_only)}</p> }.into_any(),
             Some(scim) => view! { <Manage id scim=scim.clone() roles=roles.clone() /> }.into_any(),
             None => view! {
                 <TokenForm id provider roles=roles.clone() role=None>
-                    <div class="actions"><Button>"Create SCIM token"</Button></div>
+                    <div class="actions"><Button>{t!(single_sign_on.create_token)}</Button></div>
                 </TokenForm>
             }
             .into_any(),
         };
         let status = scim.map(|scim| status(scim, &moment));
-        let footer = view! { <a class="link" href="/docs/scim">"How to set up SCIM"</a> }.into_any();
+        let footer = view! { <a class="link" href="/docs/scim">{t!(single_sign_on.scim_docs)}</a> }.into_any();
         view! { <Card title description footer><div class="form">{status} {forms}</div></Card> }
     };
     on.chain(others.map(|provider| (provider.name, None))).enumerate().map(card).collect::<Vec<_>>()
 }
 
 fn status(scim: ScimView, moment: &Moment) -> impl IntoView + use<> {
-    let called = scim.last_used_at.map_or_else(|| "None with this token yet".into_any(), |at| moment.distance(at));
+    let called = scim.last_used_at.map_or_else(|| t!(single_sign_on.no_calls).into_any(), |at| moment.distance(at));
     let chips: Vec<_> = scim.groups.into_iter().map(|name| view! { <Chip>{name}</Chip> }).collect();
-    let groups =
-        if chips.is_empty() { "None yet".into_any() } else { view! { <div class="chips">{chips}</div> }.into_any() };
+    let groups = if chips.is_empty() {
+        t!(single_sign_on.no_synced_groups).into_any()
+    } else {
+        view! { <div class="chips">{chips}</div> }.into_any()
+    };
     view! {
         <Facts>
-            <Fact term="Base URL"><code class="break-all">{scim.url}</code></Fact>
-            <Fact term="Last call">{called}</Fact>
-            <Fact term="Active people">{scim.users}</Fact>
-            <Fact term="Groups">{groups}</Fact>
-            <Fact term="New members get"><Chips things=Vec::from_iter(scim.org_role) under="/settings/org-roles" /></Fact>
+            <Fact term=t!(single_sign_on.base_url)><code class="break-all">{scim.url}</code></Fact>
+            <Fact term=t!(single_sign_on.last_call)>{called}</Fact>
+            <Fact term=t!(single_sign_on.active_people)>{scim.users}</Fact>
+            <Fact term=t!(single_sign_on.synced_groups)>{groups}</Fact>
+            <Fact term=t!(single_sign_on.new_members_get)><Chips things=Vec::from_iter(scim.org_role) under="/settings/org-roles" /></Fact>
         </Facts>
     }
 }
@@ -93,32 +96,31 @@ fn Manage(id: String, scim: ScimView, roles: Vec<OrgRoleView>) -> impl IntoView 
     let (replace, off) = (format!("{id}-replace"), format!("{id}-off"));
     let buttons = view! {
         <div class="actions">
-            <Button opens=replace.clone()>"Replace token…"</Button>
-            <Button opens=off.clone() variant=Variant::DangerQuiet>"Turn off SCIM…"</Button>
+            <Button opens=replace.clone()>{t!(single_sign_on.replace_button)}</Button>
+            <Button opens=off.clone() variant=Variant::DangerQuiet>{t!(single_sign_on.turn_off_button)}</Button>
         </div>
     };
     let (provider, role) = (scim.provider.clone(), scim.org_role.map(|role| role.id.to_string()));
     view! {
         {buttons}
-        <Dialog id=replace.clone() title="Replace the SCIM token?">
-            <p class="text-muted">"The current token stops working at once. People and groups stay."</p>
+        <Dialog id=replace.clone() title=t!(single_sign_on.replace_title)>
+            <p class="text-muted">{t!(single_sign_on.replace_text)}</p>
             <TokenForm id provider roles role>
                 <div class="dialog-footer">
-                    <Button closes=replace variant=Variant::Ghost>"Cancel"</Button>
-                    <Button variant=Variant::Primary>"Replace token"</Button>
+                    <Button closes=replace variant=Variant::Ghost>{t!(single_sign_on.cancel)}</Button>
+                    <Button variant=Variant::Primary>{t!(single_sign_on.replace_submit)}</Button>
                 </div>
             </TokenForm>
         </Dialog>
-        <Dialog id=off.clone() title="Turn off SCIM?">
+        <Dialog id=off.clone() title=t!(single_sign_on.turn_off_title)>
             <p class="text-muted">
-                "The token stops working, and Countersign forgets the users and groups that were sent. Members stay as they are. "
-                "From then on, deactivate people yourself when they leave."
+                {t!(single_sign_on.turn_off_text)}
             </p>
             <Form action={form::action::<DisconnectScim>()}>
                 <input type="hidden" name="provider" value=scim.provider />
                 <div class="dialog-footer">
-                    <Button closes=off variant=Variant::Ghost>"Cancel"</Button>
-                    <Button variant=Variant::Danger>"Turn off SCIM"</Button>
+                    <Button closes=off variant=Variant::Ghost>{t!(single_sign_on.cancel)}</Button>
+                    <Button variant=Variant::Danger>{t!(single_sign_on.turn_off_submit)}</Button>
                 </div>
             </Form>
         </Dialog>
@@ -138,7 +140,7 @@ fn TokenForm(
         <Form action={form::action::<ConnectScim>()}>
             <Once />
             <input type="hidden" name="provider" value=provider />
-            <Field name="orgRole" id=format!("{id}-role") label="Org role of new members" required=true>
+            <Field name="orgRole" id=format!("{id}-role") label=t!(single_sign_on.scim_org_role) required=true>
                 <RoleSelect roles chosen=role.unwrap_or_default() />
             </Field>
             {children()}

@@ -8,6 +8,7 @@ use governance::wire::single_sign_on::{GroupBody, GroupView, JoiningBody, Joinin
 use leptos::prelude::*;
 use service::accounts::providers::rules;
 use service::directory::{members, org_roles, teams};
+use words::view;
 
 use super::reader_with;
 use super::scim::{ScimCards, ScimOutcome};
@@ -25,12 +26,12 @@ use crate::session::{Viewer, system};
 use crate::{Refused, form, page};
 
 const LABELS: [(&str, &str); 6] = [
-    ("provider", "Provider"),
-    ("domain", "Email domain"),
-    ("group", "Group"),
-    ("orgRole", "Org role"),
-    ("orgRoles", "Org roles"),
-    ("teams", "Teams"),
+    ("provider", t!(single_sign_on.provider)),
+    ("domain", t!(single_sign_on.domain)),
+    ("group", t!(single_sign_on.group)),
+    ("orgRole", t!(single_sign_on.org_role)),
+    ("orgRoles", t!(single_sign_on.org_roles)),
+    ("teams", t!(single_sign_on.teams)),
 ];
 
 struct Shown {
@@ -81,7 +82,7 @@ fn body(shown: Shown) -> impl IntoView {
     let names = providers.iter().map(|provider| provider.name.as_str()).collect::<Vec<_>>().join(", ");
     let description = match names.as_str() {
         "" => Section::SingleSignOn.says().to_owned(),
-        names => format!("People can log in with {names}. Choose who can join by themselves, and what groups give."),
+        names => t!(single_sign_on.description, providers = names),
     };
     let sends_groups = providers.iter().any(|provider| provider.sends_groups);
     let joining: Vec<_> = joining.into_iter().map(|rule| joining_row(rule, &providers, may)).collect();
@@ -97,15 +98,15 @@ fn body(shown: Shown) -> impl IntoView {
         <SettingsFrame viewer section=Section::SingleSignOn description>
             <RefusedStep
                 form=disallowed
-                title="The rule wasn't removed"
-                anyway="Remove anyway"
+                title=t!(single_sign_on.rule_not_removed)
+                anyway=t!(single_sign_on.remove_anyway)
                 action={form::action::<DisallowJoining>()}
                 target=disallowed_id
             />
             <RefusedStep
                 form=unmapped
-                title="The group wasn't removed"
-                anyway="Remove anyway"
+                title=t!(single_sign_on.group_not_removed)
+                anyway=t!(single_sign_on.remove_anyway)
                 action={form::action::<UnmapGroup>()}
                 target=unmapped_id
             />
@@ -113,21 +114,21 @@ fn body(shown: Shown) -> impl IntoView {
             {off}
             {scim}
             {(!joining.is_empty()).then(|| {
-                let columns = ["People", "Provider", "Org role"].map(Column::text).into_iter();
-                let columns = columns.chain([Column::actions("Remove")]).collect();
+                let columns = [t!(single_sign_on.people_column), t!(single_sign_on.provider), t!(single_sign_on.org_role)].map(Column::text).into_iter();
+                let columns = columns.chain([Column::actions(t!(single_sign_on.remove))]).collect();
                 view! {
-                    <Card title="Who can join" description="They join when they first log in, without an invitation." flush=true>
-                        <Table caption="Who can join" columns>{joining}</Table>
+                    <Card title=t!(single_sign_on.joining_title) description=t!(single_sign_on.joining_description) flush=true>
+                        <Table caption=t!(single_sign_on.joining_title) columns>{joining}</Table>
                     </Card>
                 }
             })}
             {allow}
             {(!groups.is_empty()).then(|| {
-                let columns = ["Group", "Provider", "Teams", "Org roles"].map(Column::text).into_iter();
-                let columns = columns.chain([Column::actions("Remove")]).collect();
+                let columns = [t!(single_sign_on.group), t!(single_sign_on.provider), t!(single_sign_on.teams), t!(single_sign_on.org_roles)].map(Column::text).into_iter();
+                let columns = columns.chain([Column::actions(t!(single_sign_on.remove))]).collect();
                 view! {
-                    <Card title="Groups" description="What everyone in a group has. Updated at each login, and at once with SCIM." flush=true>
-                        <Table caption="Groups" columns>{groups}</Table>
+                    <Card title=t!(single_sign_on.groups_title) description=t!(single_sign_on.groups_description) flush=true>
+                        <Table caption=t!(single_sign_on.groups_title) columns>{groups}</Table>
                     </Card>
                 }
             })}
@@ -142,11 +143,10 @@ fn Off() -> impl IntoView {
     view! {
         <EmptyState
             icon=Glyph::Lock
-            title="Single sign-on is off"
-            text="Let people log in with Okta, Entra ID, Google, Keycloak or another OpenID Connect provider. The \
-                  server's administrator sets it up."
+            title=t!(single_sign_on.off_title)
+            text=t!(single_sign_on.off_text)
         >
-            <LinkButton href="/docs/single-sign-on">"Read how to set it up"</LinkButton>
+            <LinkButton href="/docs/single-sign-on">{t!(single_sign_on.off_link)}</LinkButton>
         </EmptyState>
     }
 }
@@ -158,10 +158,10 @@ fn issuer(name: &str, providers: &[ProviderView]) -> String {
 
 fn joining_row(rule: JoiningView, providers: &[ProviderView], may: bool) -> impl IntoView + use<> {
     let people = match (&rule.domain, &rule.group) {
-        (Some(domain), _) => format!("Everyone from {domain}"),
-        (_, group) => format!("The group {}", group.as_deref().unwrap_or_default()),
+        (Some(domain), _) => t!(single_sign_on.people_of_domain, domain),
+        (_, group) => t!(single_sign_on.people_of_group, group = group.as_deref().unwrap_or_default()),
     };
-    let label = format!("Remove the rule for {people}");
+    let label = t!(single_sign_on.remove_rule_label, people);
     let id = joining_id(&JoiningBody {
         provider: Some(issuer(&rule.provider, providers)),
         domain: rule.domain,
@@ -171,24 +171,24 @@ fn joining_row(rule: JoiningView, providers: &[ProviderView], may: bool) -> impl
     view! {
         <Row>
             <Cell><span class="cell-title">{people}</span></Cell>
-            <Cell label="Provider">{rule.provider}</Cell>
-            <Cell label="Org role"><Chips things=vec![rule.org_role] under="/settings/org-roles" /></Cell>
+            <Cell label=t!(single_sign_on.provider)>{rule.provider}</Cell>
+            <Cell label=t!(single_sign_on.org_role)><Chips things=vec![rule.org_role] under="/settings/org-roles" /></Cell>
             <Cell actions=true>{may.then(|| view! { <Remove action={form::action::<DisallowJoining>()} id label /> })}</Cell>
         </Row>
     }
 }
 
 fn group_row(rule: GroupView, providers: &[ProviderView], may: bool) -> impl IntoView + use<> {
-    let label = format!("Remove the group {}", rule.group);
+    let label = t!(single_sign_on.remove_group_label, group = rule.group);
     let provider = Some(issuer(&rule.provider, providers));
     let id = group_id(&GroupBody { provider, group: rule.group.clone(), ..GroupBody::default() });
     let chips = |things: Vec<Ref>, under: &'static str| view! { <Chips things under /> };
     view! {
         <Row>
             <Cell><span class="cell-title">{rule.group}</span></Cell>
-            <Cell label="Provider">{rule.provider}</Cell>
-            <Cell label="Teams">{chips(rule.teams, "/settings/teams")}</Cell>
-            <Cell label="Org roles">{chips(rule.org_roles, "/settings/org-roles")}</Cell>
+            <Cell label=t!(single_sign_on.provider)>{rule.provider}</Cell>
+            <Cell label=t!(single_sign_on.teams)>{chips(rule.teams, "/settings/teams")}</Cell>
+            <Cell label=t!(single_sign_on.org_roles)>{chips(rule.org_roles, "/settings/org-roles")}</Cell>
             <Cell actions=true>{may.then(|| view! { <Remove action={form::action::<UnmapGroup>()} id label /> })}</Cell>
         </Row>
     }
@@ -199,7 +199,7 @@ fn Remove(action: &'static str, id: String, label: String) -> impl IntoView {
     view! {
         <Form action bare=true>
             <input type="hidden" name="id" value=id />
-            <Button size=Size::Small variant=Variant::DangerQuiet label>"Remove"</Button>
+            <Button size=Size::Small variant=Variant::DangerQuiet label>{t!(single_sign_on.remove)}</Button>
         </Form>
     }
 }
@@ -211,7 +211,7 @@ fn ProviderField(form: Typed, id: &'static str, providers: Vec<ProviderView>) ->
     match choices.as_slice() {
         [only] => view! { <input type="hidden" name="provider" value=only.value.clone() /> }.into_any(),
         _ => view! {
-            <Field name="provider" id label="Provider" required=true error=form.error("provider")>
+            <Field name="provider" id label=t!(single_sign_on.provider) required=true error=form.error("provider")>
                 <Select choices selected=form.value("provider", "") />
             </Field>
         }
@@ -242,27 +242,27 @@ fn AllowCard(providers: Vec<ProviderView>, roles: Vec<OrgRoleView>, sends_groups
     let form = Typed::new(form::of::<AllowJoining>());
     let group = sends_groups.then(|| {
         view! {
-            <Field name="group" id="joining-group" label="Or a group" hint="As the provider sends it." error=form.error("group")>
+            <Field name="group" id="joining-group" label=t!(single_sign_on.allow_group) hint=t!(single_sign_on.allow_group_hint) error=form.error("group")>
                 <TextInput value=form.value("group", "") />
             </Field>
         }
     });
     view! {
-        <Card title="Let people join" description="They join at their first login, without an invitation.">
+        <Card title=t!(single_sign_on.allow_title) description=t!(single_sign_on.allow_description)>
             <Form action={form::action::<AllowJoining>()}>
                 <ErrorSummary errors=problems(form, "joining") />
                 <ProviderField form id="joining-provider" providers />
                 <FormRow>
-                    <Field name="domain" label="Email domain" hint="For example, acme.com." error=form.error("domain")>
+                    <Field name="domain" label=t!(single_sign_on.domain) hint=t!(single_sign_on.domain_hint) error=form.error("domain")>
                         <TextInput value=form.value("domain", "") autocomplete="off" />
                     </Field>
                     {group}
                 </FormRow>
-                <Field name="orgRole" label="Org role" required=true error=form.error("orgRole")>
+                <Field name="orgRole" label=t!(single_sign_on.org_role) required=true error=form.error("orgRole")>
                     <RoleSelect roles chosen=form.value("orgRole", "") />
                 </Field>
                 <ConfirmImpact impact=form.impact() />
-                <div class="actions"><Button variant=Variant::Primary>"Add rule"</Button></div>
+                <div class="actions"><Button variant=Variant::Primary>{t!(single_sign_on.allow_submit)}</Button></div>
             </Form>
         </Card>
     }
@@ -274,9 +274,8 @@ fn MapCard(providers: Vec<ProviderView>, teams: Vec<TeamView>, roles: Vec<OrgRol
     let providers = providers.into_iter().filter(|provider| provider.sends_groups).collect();
     view! {
         <Card
-            title="Use a group"
-            description="Everyone in it gets these teams and org roles. You can no longer change them by hand for people \
-                         from the provider."
+            title=t!(single_sign_on.map_title)
+            description=t!(single_sign_on.map_description)
         >
             <Form action={form::action::<MapGroup>()}>
                 <ErrorSummary errors=problems(form, "mapped") />
@@ -284,8 +283,8 @@ fn MapCard(providers: Vec<ProviderView>, teams: Vec<TeamView>, roles: Vec<OrgRol
                 <Field
                     name="group"
                     id="mapped-group"
-                    label="Group"
-                    hint="As the provider sends it. If the group already has a rule, this replaces it."
+                    label=t!(single_sign_on.group)
+                    hint=t!(single_sign_on.map_group_hint)
                     required=true
                     error=form.error("group")
                 >
@@ -293,7 +292,7 @@ fn MapCard(providers: Vec<ProviderView>, teams: Vec<TeamView>, roles: Vec<OrgRol
                 </Field>
                 <MembershipFields form teams roles />
                 <ConfirmImpact impact=form.impact() />
-                <div class="actions"><Button>"Save group"</Button></div>
+                <div class="actions"><Button>{t!(single_sign_on.map_submit)}</Button></div>
             </Form>
         </Card>
     }

@@ -94,7 +94,15 @@ pub(super) fn Picker(
     let separators = if kind == Kind::Members { ",;" } else { "," };
     let unknown = (kind == Kind::Environments).then_some(t!(editor.unknown_environment_typed));
     view! {
-        <name-picker plural=kind.plural() separators=separators unknown=unknown>
+        <name-picker
+            plural=kind.plural()
+            separators=separators
+            unknown=unknown
+            data-says-found=t!(controls.found, count = "{count}")
+            data-says-none=t!(editor.pick_not_found, kinds = kind.plural())
+            data-says-added=t!(editor.pick_added, name = "{name}")
+            data-says-removed=t!(editor.pick_removed, name = "{name}")
+        >
             <fieldset class="choices picker">
                 <legend class="field-label">{legend}</legend>
                 <div class="chips">{boxes}</div>

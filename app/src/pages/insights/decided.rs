@@ -1,12 +1,13 @@
 //! `/insights/requests`: the requests behind a figure.
 
-use governance::insights::{Period, Span};
+use governance::insights::{Period, QUICK_SECONDS, Span};
 use governance::wire::Page;
 use governance::wire::insights::DecidedView;
 use leptos::prelude::*;
 use leptos_meta::Title;
 use service::insights::{Part, RequestFilter};
 use service::page::Seek;
+use words::view;
 
 use super::filters::in_words;
 use crate::components::insights::short;
@@ -18,7 +19,36 @@ use crate::session::{caller, system};
 use crate::{Refused, page};
 
 /// The fields of the address, in their order.
-const FIELDS: [&str; 7] = ["from", "until", "policy", "team", "project", "quickApprover", "atLeast"];
+const FIELDS: [&str; 10] =
+    ["from", "until", "policy", "team", "project", "quickApprover", "requester", "approver", "expired", "atLeast"];
+
+/// The texts that differ between lists of decided and of expired requests.
+#[derive(Clone, Copy)]
+struct Labels {
+    title: &'static str,
+    empty_title: &'static str,
+    empty_text: &'static str,
+    /// The column with the day on which the wait ended.
+    day: &'static str,
+    /// The column with the length of the wait.
+    wait: &'static str,
+}
+
+const DECIDED: Labels = Labels {
+    title: t!(insights.decided_title),
+    empty_title: t!(insights.no_decided_title),
+    empty_text: t!(insights.no_decided_text),
+    day: t!(insights.decided_column),
+    wait: t!(insights.decision_column),
+};
+
+const EXPIRED: Labels = Labels {
+    title: t!(insights.expired_title),
+    empty_title: t!(insights.no_expired_title),
+    empty_text: t!(insights.no_expired_text),
+    day: t!(insights.expired_column),
+    wait: t!(insights.waited_column),
+};
 
 struct Decided {
     /// What stands in the address, by [`FIELDS`].
@@ -65,6 +95,8 @@ fn read() -> RequestFilter {
     let part = value("policy").map(Part::Policy).or_else(|| value("team").map(Part::Team));
     let part = part.or_else(|| value("project").map(Part::Project));
     let part = part.or_else(|| value("quickApprover").map(Part::QuickApprover));
+    let part = part.or_else(|| Some(Part::Pair { requester: value("requester")?, approver: value("approver")? }));
+    let part = part.or_else(|| (value::<bool>("expired") == Some(true)).then_some(Part::Expired));
     RequestFilter { from: value("from"), until: value("until"), part, at_least: value("atLeast") }
 }
 
@@ -77,38 +109,43 @@ fn show(data: Decided) -> impl IntoView {
     };
     let newest = further.then(|| at(None));
     let older = found.next.as_deref().map(|next| at(Some(next)));
-    let review = if matches!(filter.part, Some(Part::QuickApprover(_))) { "Approval" } else { "First review" };
+    let review = if matches!(filter.part, Some(Part::QuickApprover(_))) {
+        t!(insights.approval_column)
+    } else {
+        t!(insights.first_review_column)
+    };
+    let labels = if filter.part == Some(Part::Expired) { EXPIRED } else { DECIDED };
     let count = found.items.len();
     let list = if found.items.is_empty() {
         view! {
             <EmptyState
                 icon=Glyph::Search
-                title="No decided requests"
-                text="No one approved or rejected such a request on these days."
+                title=labels.empty_title
+                text=labels.empty_text
             />
         }
         .into_any()
     } else {
         let columns = vec![
-            Column::text("Request"),
-            Column::text("Requester"),
-            Column::text("Decided"),
+            Column::text(t!(insights.request_column)),
+            Column::text(t!(insights.requester_column)),
+            Column::text(labels.day),
             Column::number(review),
-            Column::number("Decision"),
+            Column::number(labels.wait),
         ];
-        let rows: Vec<_> = found.items.into_iter().map(|request| row(request, review)).collect();
-        view! { <Table caption="Decided requests" columns>{rows}</Table> }.into_any()
+        let rows: Vec<_> = found.items.into_iter().map(|request| row(request, review, labels)).collect();
+        view! { <Table caption=labels.title columns>{rows}</Table> }.into_any()
     };
     view! {
-        <Title text="Decided requests" />
+        <Title text=labels.title />
         <div class="page">
             <PageHeader
-                title="Decided requests"
+                title=labels.title
                 description=describe(&filter, span)
-                breadcrumb=vec![Crumb::new("Insights", "/insights")]
+                breadcrumb=vec![Crumb::new(t!(insights.title), "/insights")]
             />
             <Card flush=true>{list}</Card>
-            <Pagination newest older summary=format!("{count} {}", if count == 1 { "request" } else { "requests" }) />
+            <Pagination newest older summary=t!(insights.requests, count) />
         </div>
     }
 }
@@ -116,25 +153,27 @@ fn show(data: Decided) -> impl IntoView {
 /// Which requests these are, in words.
 fn describe(filter: &RequestFilter, span: Span) -> String {
     let whose = match filter.part {
-        None => "",
-        Some(Part::Policy(_)) => ", for one policy",
-        Some(Part::Team(_)) => ", reviewed by one team",
-        Some(Part::Project(_)) => ", in one project",
-        Some(Part::QuickApprover(_)) => ", approved by one person within seconds",
+        None => String::new(),
+        Some(Part::Policy(_)) => t!(insights.only_policy).to_owned(),
+        Some(Part::Team(_)) => t!(insights.only_team).to_owned(),
+        Some(Part::Project(_)) => t!(insights.only_project).to_owned(),
+        Some(Part::QuickApprover(_)) => t!(insights.only_quick, seconds = QUICK_SECONDS),
+        Some(Part::Pair { .. }) => t!(insights.only_pair).to_owned(),
+        Some(Part::Expired) => t!(insights.only_expired).to_owned(),
     };
-    let slow = filter.at_least.map(|seconds| format!(", decided after {} or more", short(seconds)));
+    let slow = filter.at_least.map(|seconds| t!(insights.after_waiting, length = short(seconds)));
     format!("{}{whose}{}", in_words(span), slow.unwrap_or_default())
 }
 
-fn row(request: DecidedView, review: &'static str) -> impl IntoView {
+fn row(request: DecidedView, review: &'static str, labels: Labels) -> impl IntoView {
     let headline = format!("#{} {} {}", request.number, request.verb, visible(&request.target).0);
     view! {
         <Row>
             <Cell><a class="cell-title" href=format!("/approvals/{}", request.id)>{headline}</a></Cell>
-            <Cell label="Requester">{visible(&request.requester.name).0}</Cell>
-            <Cell label="Decided">{request.decided_on.format("%-d %b %Y").to_string()}</Cell>
+            <Cell label=t!(insights.requester_column)>{visible(&request.requester.name).0}</Cell>
+            <Cell label=labels.day>{request.decided_on.format("%-d %b %Y").to_string()}</Cell>
             <Cell label=review number=true>{request.review_seconds.map_or_else(|| "–".to_owned(), short)}</Cell>
-            <Cell label="Decision" number=true>{short(request.decision_seconds)}</Cell>
+            <Cell label=labels.wait number=true>{short(request.decision_seconds)}</Cell>
         </Row>
     }
 }

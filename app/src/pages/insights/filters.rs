@@ -2,6 +2,7 @@
 
 use chrono::{Days, NaiveDate};
 use governance::insights::{Period, Span};
+use uuid::Uuid;
 
 use crate::page;
 use crate::pages::link::link;
@@ -51,7 +52,7 @@ impl Wanted {
     }
 }
 
-/// The address of the requests that were decided on some days; `part` names whose, as field and id.
+/// The address of the requests that ended on some days; `part` names whose, as field and id.
 pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
     let (from, until) = (span.from.to_string(), span.until.to_string());
     let mut query = vec![("from", Some(from.as_str())), ("until", Some(until.as_str()))];
@@ -59,10 +60,19 @@ pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
     link("/insights/requests", &query)
 }
 
+/// The link to the requests of one member that another one approved on some days.
+pub fn pair_requests(span: Span, requester: Uuid, approver: Uuid) -> String {
+    format!("{}&requester={requester}&approver={approver}", requests(span, None))
+}
+
 /// Days in words: "25 Nov 2026 to 22 Dec 2026".
 pub fn in_words(span: Span) -> String {
     let day = |day: NaiveDate| day.format("%-d %b %Y").to_string();
-    if span.from == span.until { day(span.from) } else { format!("{} to {}", day(span.from), day(span.until)) }
+    if span.from == span.until {
+        day(span.from)
+    } else {
+        t!(insights.day_range, from = day(span.from), until = day(span.until))
+    }
 }
 
 #[cfg(test)]

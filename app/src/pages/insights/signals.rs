@@ -1,42 +1,43 @@
 //! What is worth a look: what waits, patterns among approvers, break-glass, policies without effect.
 
-use governance::insights::{QUICK_SECONDS, Span};
+use governance::insights::{Age, QUICK_SECONDS, Span};
 use governance::wire::Ref;
 use governance::wire::insights::{AgeView, BreakGlassFigures, LengthView, PairView, QuickView};
 use leptos::prelude::*;
+use words::view;
 
-use super::filters::requests;
-use crate::components::insights::{Bar, short};
+use super::filters::{pair_requests, requests};
+use crate::components::insights::{Bar, age_range, short};
 use crate::components::requests::visible::visible;
 use crate::kit::{Card, Cell, Column, LinkButton, Row, Size, Stat, Table};
 use crate::pages::link::link;
 
-/// Pending requests by age.
+/// Pending requests by age, in the order of [`Age::ALL`]. They're pending now, so their links have no period.
 #[component]
 pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
     let all: u64 = ages.iter().map(|age| age.count).sum();
-    let rows = ages.into_iter().map(|age| {
-        let name = match (age.from_seconds, age.until_seconds) {
-            (0, Some(until)) => format!("Less than {}", short(until)),
-            (from, Some(until)) => format!("{} to {}", short(from), short(until)),
-            (from, None) => format!("{} or more", short(from)),
-        };
-        let stale = (age.from_seconds >= 24 * 3600).then_some("true");
-        let href = link("/approvals", &[("view", Some("pending")), ("stale", stale), ("order", Some("oldest"))]);
+    let rows = Age::ALL.into_iter().zip(ages).map(|(range, age)| {
+        let name = age_range(range);
+        let href =
+            link("/approvals", &[("view", Some("pending")), ("age", Some(range.word)), ("order", Some("oldest"))]);
         let length = LengthView { median_seconds: age.count, p90_seconds: age.count };
         view! {
             <Row>
                 <Cell><a class="cell-title" href=href>{name}</a></Cell>
-                <Cell label="Requests" number=true>{age.count}</Cell>
+                <Cell label=t!(insights.requests_column) number=true>{age.count}</Cell>
                 <Cell><Bar length most=all /></Cell>
             </Row>
         }
     });
     let rows: Vec<_> = rows.collect();
-    let columns = vec![Column::text("Waiting for"), Column::number("Requests"), Column::text("Share")];
+    let columns = vec![
+        Column::text(t!(insights.age_column)),
+        Column::number(t!(insights.requests_column)),
+        Column::text(t!(insights.share_column)),
+    ];
     view! {
-        <Card title="Pending now" flush=true>
-            <div class="waits waits-ages"><Table caption="Pending requests by age" columns>{rows}</Table></div>
+        <Card title=t!(insights.pending_now) flush=true>
+            <div class="waits waits-ages"><Table caption=t!(insights.ages_caption) columns>{rows}</Table></div>
         </Card>
     }
 }
@@ -44,21 +45,20 @@ pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
 /// Approvals within seconds, and pairs of people who approve each other's requests.
 #[component]
 pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) -> impl IntoView {
-    let nothing = (quick.is_empty() && pairs.is_empty())
-        .then(|| view! { <p class="text-muted">"Nothing stands out in this period."</p> });
+    let nothing =
+        (quick.is_empty() && pairs.is_empty()).then(|| view! { <p class="text-muted">{t!(insights.no_patterns)}</p> });
     let quick = quick.into_iter().map(|one| {
         let href = requests(span, Some(("quickApprover", one.member.id.to_string())));
-        let says =
-            format!("{} of {} approvals within {QUICK_SECONDS} seconds of the request", one.quick, one.approvals);
+        let says = t!(insights.quick_approvals, quick = one.quick, approvals = one.approvals, seconds = QUICK_SECONDS);
         let name = visible(&one.member.name).0;
         view! { <li><span dir="auto">{name}</span> ": " <a class="link" href=href>{says}</a></li> }.into_any()
     });
-    let quick = section("Approved within seconds", quick.collect());
-    let pairs = section("Approve each other’s requests", pairs.into_iter().map(pair).collect());
+    let quick = section(t!(insights.quick_title), Some(t!(insights.quick_note)), quick.collect());
+    let pairs = section(t!(insights.pairs_title), None, pairs.into_iter().map(|one| pair(one, span)).collect());
     view! {
         <Card
-            title="Worth a look"
-            description="Often there's a good reason: two people on call, or a change that was discussed before."
+            title=t!(insights.patterns_title)
+            description=t!(insights.patterns_description)
         >
             <div class="stack">{nothing} {quick} {pairs}</div>
         </Card>
@@ -66,23 +66,29 @@ pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) 
 }
 
 /// Two people, each with the way to their requests.
-fn pair(pair: PairView) -> AnyView {
-    let names: Vec<String> = pair.sides.iter().map(|side| visible(&side.member.name).0).collect();
-    let sides = pair.sides.iter().zip(names.iter().zip(names.iter().rev())).map(|(side, (name, other))| {
-        let requester = side.member.id.to_string();
-        let href = link("/approvals", &[("view", Some("decided")), ("requester", Some(requester.as_str()))]);
-        let says = format!("{other} approved {} of {} requests by {name}", side.by_the_other, side.requests);
+fn pair(pair: PairView, span: Span) -> AnyView {
+    let sides = pair.sides.iter().zip(pair.sides.iter().rev()).map(|(side, approver)| {
+        let (name, other) = (visible(&side.member.name).0, visible(&approver.member.name).0);
+        let href = pair_requests(span, side.member.id, approver.member.id);
+        let says = t!(
+            insights.pair_approvals,
+            approver = other,
+            approved = side.by_the_other,
+            requests = side.requests,
+            requester = name
+        );
         view! { <li><a class="link" href=href dir="auto">{says}</a></li> }
     });
     sides.collect_view().into_any()
 }
 
 /// Some lines below a title, if there are any.
-fn section(title: &'static str, items: Vec<AnyView>) -> Option<AnyView> {
+fn section(title: &'static str, note: Option<&'static str>, items: Vec<AnyView>) -> Option<AnyView> {
     (!items.is_empty()).then(|| {
         view! {
             <div class="section">
                 <h3 class="chart-title">{title}</h3>
+                {note.map(|note| view! { <p class="text-sm text-muted">{note}</p> })}
                 <ul class="grid gap-1">{items}</ul>
             </div>
         }
@@ -96,14 +102,14 @@ pub(super) fn BreakGlass(figures: BreakGlassFigures, span: Span) -> impl IntoVie
     let BreakGlassFigures { sessions, active_seconds, longest_seconds, overdue_reviews } = figures;
     let (from, until) = (span.from.to_string(), span.until.to_string());
     let href = link("/break-glass", &[("from", Some(from.as_str())), ("until", Some(until.as_str()))]);
-    let all = view! { <LinkButton href size=Size::Small>"View sessions"</LinkButton> };
+    let all = view! { <LinkButton href size=Size::Small>{t!(insights.view_sessions)}</LinkButton> };
     view! {
-        <Card title="Break-glass" actions=all.into_any()>
+        <Card title=t!(insights.break_glass_title) actions=all.into_any()>
             <div class="figures">
-                <Stat label="Sessions" value=sessions.to_string() />
-                <Stat label="Active in all" value=short(active_seconds) />
-                <Stat label="Longest" value=short(longest_seconds) />
-                <Stat label="Overdue reviews" value=overdue_reviews.to_string() note="Now, from any period" />
+                <Stat label=t!(insights.sessions) value=sessions.to_string() />
+                <Stat label=t!(insights.active_total) value=short(active_seconds) />
+                <Stat label=t!(insights.longest) value=short(longest_seconds) />
+                <Stat label=t!(insights.overdue_reviews) value=overdue_reviews.to_string() note=t!(insights.overdue_note) />
             </div>
         </Card>
     }
@@ -120,11 +126,56 @@ pub(super) fn Unused(policies: Vec<Ref>) -> impl IntoView {
         let policies: Vec<_> = policies.collect();
         view! {
             <Card
-                title="Policies that never applied"
-                description="They are in use, but no request has needed them yet. Check where and when they apply."
+                title=t!(insights.unused_title)
+                description=t!(insights.unused_description)
             >
                 <ul class="grid gap-1">{policies}</ul>
             </Card>
         }
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use governance::insights::Period;
+    use governance::wire::insights::SideView;
+    use uuid::Uuid;
+
+    use super::*;
+
+    fn patterns(quick: Vec<QuickView>, pairs: Vec<PairView>) -> String {
+        let span = Period::Week.until("2026-12-07".parse().unwrap());
+        Owner::new().with(|| view! { <Patterns quick pairs span /> }.to_html()).replace("&amp;", "&")
+    }
+
+    #[test]
+    fn quick_approvals_say_what_is_measured() {
+        let quick = QuickView { member: Ref::new(Uuid::nil(), "Bo"), quick: 3, approvals: 4 };
+        let html = patterns(vec![quick], Vec::new());
+        assert!(html.contains("Counted from when the request was created."), "{html}");
+    }
+
+    #[test]
+    fn each_side_of_a_pair_links_to_what_the_other_approved_in_the_period() {
+        let (ana, bo) = (Uuid::from_u128(1), Uuid::from_u128(2));
+        let side = |id: Uuid, name: &str| SideView { member: Ref::new(id, name), requests: 3, by_the_other: 3 };
+        let html = patterns(Vec::new(), vec![PairView { sides: vec![side(ana, "Ana"), side(bo, "Bo")] }]);
+        for (requester, approver) in [(ana, bo), (bo, ana)] {
+            let href = format!(
+                "/insights/requests?from=2026-12-01&until=2026-12-07&requester={requester}&approver={approver}"
+            );
+            assert!(html.contains(&href), "{href} in {html}");
+        }
+    }
+
+    #[test]
+    fn each_age_links_to_its_own_requests() {
+        let age_view =
+            |age: Age| AgeView { from_seconds: age.min_seconds(), until_seconds: age.max_seconds(), count: 1 };
+        let ages = Age::ALL.map(age_view).to_vec();
+        let html = Owner::new().with(|| view! { <Pending ages /> }.to_html()).replace("&amp;", "&");
+        for age in Age::ALL {
+            assert!(html.contains(&format!("/approvals?view=pending&age={}&order=oldest", age.word)), "{html}");
+        }
+    }
 }

@@ -63,11 +63,6 @@ impl Quorum {
     }
 }
 
-/// "1 approval", "2 approvals".
-pub fn count_of(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
-
 /// A name with its indefinite article.
 pub fn a(name: &str) -> String {
     let article = if lower(name).starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };

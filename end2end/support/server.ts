@@ -40,7 +40,7 @@ export const DEMO: Start = { args: ["demo"], env: { DATABASE_URL: "sqlite://data
 export interface Server {
   /** Its address, without a slash at the end. */
   url: string;
-  /** What it has printed so far, such as a set-up address. */
+  /** What it has printed so far, such as a set-up link. */
   output: () => string;
   /** Runs another subcommand on the same database, and gives what it prints. */
   run: (...args: string[]) => Promise<string>;

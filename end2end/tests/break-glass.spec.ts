@@ -97,7 +97,7 @@ test("a session bypasses two policies and a freeze in full view, is revoked, and
   await field(ruth, "Follow-up 1").fill("Page a second person");
   await ruth.getByLabel("Due", { exact: true }).first().fill("2020-01-31");
   await ruth.getByRole("button", { name: "Submit review" }).click();
-  for (const wrong of ["Say what happened", "Choose yes or no", "Choose who does it", "Must be today, "]) await expect(main(ruth)).toContainText(wrong);
+  for (const wrong of ["Say what happened", "Choose yes or no", "Choose an owner", "Must be today, "]) await expect(main(ruth)).toContainText(wrong);
   await ruth.getByLabel("What happened").fill("A provider was down, and nobody else was awake.");
   await ruth.getByRole("radio", { name: /^Yes, justified/ }).check();
   await field(ruth, "Follow-up 1").fill("Page a second person");

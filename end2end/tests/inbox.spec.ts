@@ -145,7 +145,7 @@ test("equal requests are approved together, and each tells what came of it", { t
   await tick(bo, two.number).check();
   if (hydrated) {
     await expect(main(bo).getByRole("status").filter({ hasText: "2 selected" })).toHaveCount(1);
-    await main(bo).getByRole("button", { name: "Select all 3 alike" }).click();
+    await main(bo).getByRole("button", { name: "Select all 3 matching" }).click();
     await expect(main(bo).getByRole("button", { name: "Clear", exact: true })).toBeFocused();
   } else {
     await tick(bo, three.number).check();

@@ -56,7 +56,7 @@ test("people join with a provider, whose groups decide about teams", { tag: "@al
   await field(owner, "Email domain").fill("acme.example");
   await owner.getByRole("button", { name: "Add rule" }).click();
   await expectNotice(owner, "Rule added.");
-  const groups = card(owner, "Use a group");
+  const groups = card(owner, "Map a group");
   await field(groups, "Group").fill("sre");
   await choices(groups, "Teams").getByRole("checkbox", { name: "SRE" }).check();
   await groups.getByRole("button", { name: "Save group" }).click();
@@ -147,7 +147,7 @@ test.describe("a company", () => {
 
     await server.crash(provider.env);
     await visit(owner, "/settings/single-sign-on");
-    const groups = card(owner, "Use a group");
+    const groups = card(owner, "Map a group");
     await field(groups, "Group").fill("sre");
     await choices(groups, "Teams").getByRole("checkbox", { name: "SRE" }).check();
     await groups.getByRole("button", { name: "Save group" }).click();

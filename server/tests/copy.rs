@@ -100,7 +100,7 @@ async fn a_database_with_data_is_no_target() {
 
     let earlier = first_release();
     let no = copy(&first, &address(earlier.path(), "data/countersign.db")).await.unwrap_err().to_string();
-    assert_eq!(no, "The new database contains data of an earlier release. Choose an empty one.");
+    assert_eq!(no, "The new database contains data from an earlier release. Choose an empty one.");
 }
 
 #[tokio::test]
@@ -129,7 +129,7 @@ async fn nothing_is_copied_under_a_server_or_from_nowhere() {
     let folder = folder.path();
     let (first, second) = (address(folder, "data/countersign.db"), address(folder, "second.db"));
     let no = copy(&first, &second).await.unwrap_err().to_string();
-    assert!(no.starts_with("There is no database at"), "{no}");
+    assert!(no.starts_with("No database found at"), "{no}");
     run(folder, &["migrate"]).await.unwrap();
     let _server = database::hold(&first, database::Hold::Shared).unwrap();
     let no = copy(&first, &second).await.unwrap_err().to_string();

@@ -225,7 +225,7 @@ async fn the_demo_refuses_a_database_that_it_would_erase_and_names_the_flag_for_
     let before = std::fs::read(&theirs).unwrap();
     let demo = Cli::parse_from(["server", "demo", "--database", theirs.to_str().unwrap(), "--listen", "127.0.0.1:0"]);
     let no = commands::run(demo).await.unwrap_err().to_string();
-    assert!(no.contains("holds no demo"), "{no}");
+    assert!(no.contains("isn't a demo database"), "{no}");
     assert_eq!(std::fs::read(&theirs).unwrap(), before);
 }
 
@@ -241,7 +241,7 @@ async fn a_backup_comes_back_as_it_was() {
     };
 
     let no = run(folder, &["backup", file]).await.unwrap_err().to_string();
-    assert!(no.starts_with("There is no database at"), "{no}");
+    assert!(no.starts_with("No database found at"), "{no}");
     run(folder, &["admin", "organization", "Acme", "--owner", "di@example.com"]).await.unwrap();
     run(folder, &["backup", file]).await.unwrap();
     assert!(run(folder, &["backup", file]).await.unwrap_err().to_string().contains("exists"));

@@ -142,7 +142,7 @@ async fn a_form_that_is_too_large_is_answered_in_words() {
     let browser = site.signed_in("di@example.com").await;
     let island = submit(&browser, "application/json", &payload).await;
     island.assert_status(StatusCode::PAYLOAD_TOO_LARGE);
-    let says = "This is too large. A payload can have at most 5 MiB.";
+    let says = "The form is too large to submit. A payload can be at most 5 MiB.";
     assert_eq!(island.json::<Refused>().message, says);
     submit(&browser, "text/html", &payload).await.assert_header("location", "/requests/new");
     browser.get("/requests/new").await.assert_text_contains(says);

@@ -52,12 +52,12 @@ async fn a_set_up_address_works_once_and_for_thirty_minutes() {
     let system = &world.system;
     let url = setup::link(system).await.unwrap();
     world.clock.advance(TimeDelta::minutes(30));
-    assert_eq!(no(setup::check(system, secret(&url)).await), "set-up address not found");
-    assert_eq!(no(setup::complete(system, secret(&url), body()).await), "set-up address not found");
+    assert_eq!(no(setup::check(system, secret(&url)).await), "set-up link not found");
+    assert_eq!(no(setup::complete(system, secret(&url), body()).await), "set-up link not found");
     let url = setup::link(system).await.unwrap();
     world.clock.advance(TimeDelta::minutes(29));
     setup::complete(system, secret(&url), body()).await.unwrap();
-    assert_eq!(no(setup::complete(system, secret(&url), body()).await), "set-up address not found");
+    assert_eq!(no(setup::complete(system, secret(&url), body()).await), "set-up link not found");
     assert_eq!(no(setup::link(system).await), "this installation is already set up");
 }
 
@@ -66,7 +66,7 @@ async fn a_new_set_up_address_ends_the_older_ones() {
     let world = world().await;
     let old = setup::link(&world.system).await.unwrap();
     let new = setup::link(&world.system).await.unwrap();
-    assert_eq!(no(setup::check(&world.system, secret(&old)).await), "set-up address not found");
+    assert_eq!(no(setup::check(&world.system, secret(&old)).await), "set-up link not found");
     setup::check(&world.system, secret(&new)).await.unwrap();
 }
 

@@ -186,7 +186,7 @@ async fn a_name_leads_out_of_no_policy_whose_changes_are_protected() {
     ] {
         let (world, cast) = world_with_cast().await;
         gate(&world, &cast, scope, true).await;
-        let says = format!("Gate protected the earlier {earlier}, and changes of that policy are protected. {advice}");
+        let says = format!("Gate protected the earlier {earlier}, and that policy is protected from changes. {advice}");
         assert_eq!(no(go(way, &world, &cast).await), says, "{way:?}");
 
         let (world, cast) = world_with_cast().await;

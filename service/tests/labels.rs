@@ -133,8 +133,8 @@ async fn nothing_guarded_leaves_a_policy_through_its_labels() {
     let anew = |body: EnvironmentBody| EnvironmentBody { project: "api".into(), ..body };
     assert_eq!(
         no(environments::create(system, di, anew(moved.clone()), None).await),
-        "Critical protected the earlier environment production by its labels (tier: critical), and changes of that \
-         policy are protected; add these labels, or change that policy first"
+        "Critical protected the earlier environment production by its labels (tier: critical), and that policy is \
+         protected from changes. Add these labels, or change that policy first"
     );
     let renamed = environments::update(system, di, cast.staging, moved).await;
     assert!(no(renamed).starts_with("Critical protected the earlier environment production"));

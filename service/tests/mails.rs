@@ -282,7 +282,7 @@ async fn what_fails_is_tried_for_a_day_then_shown_and_sent_again_by_hand() {
     assert_eq!(sent(&world).await, ["Di: Email works"]);
     let overview = mail::overview(&world.system, &cast.di).await.unwrap();
     assert_eq!((overview.sent, overview.failed, overview.failures.len()), (1, 0, 0));
-    assert_eq!(no(mail::retry(&world.system, &cast.di, Some(uuid::Uuid::now_v7())).await), "mail not found");
+    assert_eq!(no(mail::retry(&world.system, &cast.di, Some(uuid::Uuid::now_v7())).await), "email not found");
     assert_eq!(mail::retry(&world.system, &cast.di, None).await.unwrap(), 0);
 
     mail::test(&world.system, &cast.di).await.unwrap();

@@ -107,7 +107,7 @@ async fn another_name_belongs_to_one_resource_and_leads_nobody_out_of_a_policy()
     let (system, di) = (&world.system, &cast.di);
     environments::update(system, di, cast.staging, environment("staging", Some(&["prod/eu"]))).await.unwrap();
     let refused = environments::create(system, di, environment("new", Some(&["PROD/eu", "Production"])), None).await;
-    assert_eq!(field(refused, "aliases"), "`PROD/eu` is a name of another environment");
+    assert_eq!(field(refused, "aliases"), "“PROD/eu” is already used by another environment");
     let arn = "arn:aws:eks:eu-west-1:123456789012:cluster/prod";
     let cluster = |slug: &str| ClusterBody { slug: slug.into(), name: "EU".into(), ..ClusterBody::default() };
     let refused = clusters::create(system, di, cluster(arn), None).await;

@@ -49,7 +49,7 @@ async fn a_form_that_is_sent_twice_creates_one_policy() {
     let (first, second) = tokio::join!(send(), send());
     let [created, refused] = if first.is_ok() { [first, second] } else { [second, first] };
     let (policy, _) = created.unwrap();
-    assert_eq!(no(refused), "this form created the policy already");
+    assert_eq!(no(refused), "this form already created the policy");
     assert_eq!(key.unwrap().made(system, &di).await.unwrap(), Some(policy.id.0));
     assert_eq!(policies::names(system, &di).await.unwrap().len(), 1);
 }

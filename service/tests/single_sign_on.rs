@@ -208,7 +208,7 @@ async fn without_a_password_none_is_reset_and_a_proof_changes_the_email_address(
     let proof = Proof { at: system.now(), by: None };
     let late = Proof { at: proof.at - TimeDelta::minutes(6), ..proof };
     for none in [None, Some(late)] {
-        assert_eq!(no(change(none).await), "confirm first that it's you");
+        assert_eq!(no(change(none).await), "confirm your identity first");
     }
     change(Some(proof)).await.unwrap();
     recovery::request(system, "fi@example.com", HERE).await.unwrap();

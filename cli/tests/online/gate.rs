@@ -91,7 +91,7 @@ impl Request {
                     "at": "2026-01-05T13:00:00Z" });
                 Reply::json("200 OK", &self.view)
             }
-            () => problem("404 Not Found", "no-such-route", "there is no operation at this address"),
+            () => problem("404 Not Found", "no-such-route", "no endpoint matches this URL"),
         }
     }
 

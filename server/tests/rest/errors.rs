@@ -171,8 +171,8 @@ async fn what_cannot_be_understood_is_a_problem_too() {
       "no content type: 415 /api/docs#problem-unsupported-media-type | send the body as application/json",
       "a form: 415 /api/docs#problem-unsupported-media-type | send the body as application/json",
       "too large: 413 /api/docs#problem-body-too-large | the body is larger than this operation allows",
-      "unknown address: 404 /api/docs#problem-no-such-route | there is no operation at this address",
-      "unknown address beside: 404 /api/docs#problem-no-such-route | there is no operation at this address",
+      "unknown address: 404 /api/docs#problem-no-such-route | no endpoint matches this URL",
+      "unknown address beside: 404 /api/docs#problem-no-such-route | no endpoint matches this URL",
       "wrong method: 405 /api/docs#problem-method-not-allowed | this address doesn't support PUT",
       "an id that is none: 404 /api/docs#problem-not-found | nothing has this id"
     ]

@@ -122,7 +122,7 @@ async fn an_answer_that_cannot_be_trusted_is_refused_in_words_and_creates_nothin
     let (site, provider) = site_with_okta(&[]).await;
     let now = site.system.now().timestamp();
     for (claim, wrong, says) in [
-        ("iss", json!("https://other.example"), "The answer came from another provider than Okta."),
+        ("iss", json!("https://other.example"), "The answer came from a provider other than Okta."),
         ("aud", json!("other"), "The answer from Okta was for another application."),
         ("aud", json!(["countersign", "other"]), "The answer from Okta was for another application."),
         ("nonce", json!("another"), "The answer from Okta belongs to another login."),
@@ -146,7 +146,7 @@ async fn an_answer_that_cannot_be_trusted_is_refused_in_words_and_creates_nothin
     let asked = ask(&browser, "/login/with/okta").await;
     let forged = provider.code_signed(&di(&site, &provider, &asked), &asked["code_challenge"], 9);
     come_back(&browser, &forged, &asked).await;
-    browser.get("/login").await.assert_text_contains("The answer doesn't have a valid signature of Okta.");
+    browser.get("/login").await.assert_text_contains("The answer doesn't have a valid signature from Okta.");
     assert_eq!(organization(&browser).await, None);
 
     let owner = site.signed_in("di@example.com").await;
@@ -186,7 +186,7 @@ async fn an_answer_is_taken_only_from_the_provider_that_was_asked() {
     provider.name_itself();
     for (issuer, says) in [
         (None, "The answer doesn't say that it came from Okta."),
-        (Some("https://other.example"), "The answer came from another provider than Okta."),
+        (Some("https://other.example"), "The answer came from a provider other than Okta."),
         (Some(provider.issuer.as_str()), ""),
     ] {
         let browser = site.browser();
@@ -229,7 +229,7 @@ async fn while_the_provider_is_away_passwords_go_on_working() {
     provider.set_down(true);
     let browser = site.browser();
     assert_eq!(location(&browser.get("/login/with/okta?next=%2Fsettings").await), "/login?next=%2Fsettings");
-    browser.get("/login").await.assert_text_contains("Okta doesn't answer. Try again in a few minutes.");
+    browser.get("/login").await.assert_text_contains("Okta isn't responding. Try again in a few minutes.");
     sign_in(&browser, "di@example.com", PASSWORD).await.assert_status(StatusCode::CREATED);
     provider.set_down(false);
     assert_eq!(location(&log_in(&site, &provider, &site.browser(), |_| ()).await), "/");
@@ -243,7 +243,7 @@ async fn a_provider_in_a_private_network_is_called_only_where_the_configuration_
     site.owner().await;
     let browser = site.browser();
     assert_eq!(location(&browser.get("/login/with/okta").await), "/login?next=%2F");
-    browser.get("/login").await.assert_text_contains("Okta doesn't answer.");
+    browser.get("/login").await.assert_text_contains("Okta isn't responding.");
     assert_eq!(provider.asked_for("configuration"), 0);
 }
 

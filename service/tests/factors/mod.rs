@@ -91,7 +91,7 @@ async fn an_app_is_added_with_a_code_that_it_shows_by_who_just_proved_who_they_a
     let confirmed = login::confirm_password(system, ana, &password(PASSWORD)).await;
     assert!(matches!(confirmed, Err(Error::Refused(Refusal::StepUpRequired))));
     let strong = world.proof(Some(Factor::Code));
-    assert_eq!(no(add(strong, &code).await), "you added this already");
+    assert_eq!(no(add(strong, &code).await), "you already added this second factor");
     let other = factors::new_app(system, ana, None).await.unwrap().secret;
     let second = factors::add_app(system, ana, strong, "Tablet", (&other, &world.code(&other))).await.unwrap();
     assert_eq!(second.recovery_codes, Vec::<String>::new(), "the first ones stay");

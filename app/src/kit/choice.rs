@@ -1,6 +1,7 @@
 //! Check boxes and radio buttons, alone and in groups.
 
 use leptos::prelude::*;
+use words::view;
 
 use super::{
     Disclosure, classes,
@@ -191,7 +192,7 @@ fn group(
             } else if layout == ChoiceLayout::Folded {
                 let summary = format!("{heading} ({})", group.len());
                 view! {
-                    <Disclosure summary open class="choices-fold">
+                    <Disclosure summary open chosen=t!(controls.chosen) class="choices-fold">
                         <fieldset class="choices-group"><legend class="sr-only">{heading}</legend>{list}</fieldset>
                     </Disclosure>
                 }

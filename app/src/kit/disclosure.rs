@@ -13,6 +13,9 @@ pub fn Disclosure(
     /// Open from the beginning.
     #[prop(optional)]
     open: bool,
+    /// What the styles show after the line while a choice inside is checked.
+    #[prop(optional)]
+    chosen: Option<&'static str>,
     /// More classes.
     #[prop(into, optional)]
     class: String,
@@ -21,7 +24,7 @@ pub fn Disclosure(
 ) -> impl IntoView {
     view! {
         <details class=classes(&["disclosure", &class]) open=open>
-            <summary>
+            <summary data-chosen=chosen>
                 <Icon glyph=Glyph::ChevronRight />
                 {summary}
             </summary>

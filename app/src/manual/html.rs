@@ -5,7 +5,7 @@
 use std::collections::HashSet;
 use std::mem;
 
-use pulldown_cmark::{Alignment, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
+use pulldown_cmark::{Alignment, BlockQuoteKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
 
 use super::{Section, links};
 
@@ -92,7 +92,7 @@ impl Writer<'_> {
             Tag::BlockQuote(kind) => {
                 self.tag("<blockquote>");
                 if let Some(kind) = kind {
-                    self.tag(&format!("<p><strong>{kind:?}</strong></p>"));
+                    self.tag(&format!("<p><strong>{}</strong></p>", escaped(alert_heading(kind))));
                 }
             }
             // The element's script copies what the `pre` holds.
@@ -237,6 +237,17 @@ impl Writer<'_> {
 
     fn end_section(&mut self, next: Section) {
         self.sections.push(mem::replace(&mut self.section, next));
+    }
+}
+
+/// The heading of a quote that begins with `[!NOTE]` or the like.
+fn alert_heading(kind: BlockQuoteKind) -> &'static str {
+    match kind {
+        BlockQuoteKind::Note => t!(manual.note),
+        BlockQuoteKind::Tip => t!(manual.tip),
+        BlockQuoteKind::Important => t!(manual.important),
+        BlockQuoteKind::Warning => t!(manual.warning),
+        BlockQuoteKind::Caution => t!(manual.caution),
     }
 }
 

@@ -280,7 +280,7 @@ fn resources(form: Typed, projects: &[ProjectView], clusters: &[ClusterView]) ->
         let (open, summary) = (!selected.is_empty(), format!("{legend} ({})", choices.len()));
         (!choices.is_empty()).then(|| {
             view! {
-                <Disclosure summary open class="choices-fold">
+                <Disclosure summary open chosen=t!(controls.chosen) class="choices-fold">
                     <CheckboxGroup name legend choices selected layout=ChoiceLayout::Scroll />
                 </Disclosure>
             }

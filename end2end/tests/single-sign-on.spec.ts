@@ -74,7 +74,7 @@ test("people join with a provider, whose groups decide about teams", { tag: "@al
   await choices(groups, "Org roles").getByRole("checkbox", { name: /^tech-lead/ }).check();
   await groups.getByRole("button", { name: "Save group" }).click();
   await expect(main(owner).getByRole("status").filter({ hasText: "This change will update 1 member" })).toBeFocused();
-  await expect(main(owner)).not.toContainText("Fix 1 field");
+  await expect(main(owner)).not.toContainText(/Fix 1 field|Couldn't submit this form/);
   await expect(main(owner)).toContainText("Fi: gets the org role tech-lead.");
   await axe(owner);
   await owner.getByRole("checkbox", { name: "Make this change" }).check();

@@ -54,7 +54,7 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     post(&browser, "/forms/teams/update", &page, &emptied).await;
     let back = browser.get(&page).await.text();
     assert!(back.contains("Make this change anyway"), "{back}");
-    assert!(!back.contains("Fix 1 field"), "a preview is no error: {back}");
+    assert!(!back.contains("Fix 1 field") && !back.contains("submit this form"), "a preview is no error: {back}");
     assert!(back.contains("value=\"Reliability\""), "nothing typed is lost: {back}");
 
     let seen = members::impact_of_deactivation(&site.system, &owner, bo.member).await.unwrap().digest().to_string();

@@ -11,7 +11,7 @@ use leptos::wasm_bindgen::JsCast;
 use leptos::web_sys::Element;
 
 use crate::components::studio::{LABELS, in_labels};
-use crate::kit::error_summary::to_put_right;
+use crate::kit::error_summary::default_title;
 
 /// The id of the error, without `-error`, of which all others are copies.
 pub(super) const SAMPLE: &str = "field-error-sample";
@@ -81,11 +81,13 @@ impl Marks {
         let lines = list.children();
         let left =
             (0..lines.length()).filter_map(|place| lines.item(place)).filter(|line| !line.has_attribute("hidden"));
-        let left = left.count();
+        let left: Vec<Element> = left.collect();
+        let fields = left.iter().filter(|line| matches!(line.query_selector("a"), Ok(Some(_)))).count();
+        let left = left.len();
         attribute(&summary, "hidden", (left == 0).then_some(""));
         let title = found(&format!("{} .notice-title", self.summary)).filter(|_| left > 0);
-        if let Some(title) = title.filter(|title| title.text_content() != Some(to_put_right(left))) {
-            title.set_text_content(Some(&to_put_right(left)));
+        if let Some(title) = title.filter(|title| title.text_content() != Some(default_title(fields))) {
+            title.set_text_content(Some(&default_title(fields)));
         }
     }
 }

@@ -20,7 +20,8 @@ pub fn ErrorSummary(
         if errors.is_empty() {
             return None;
         }
-        let title = given(title.clone()).unwrap_or_else(|| to_put_right(errors.len()));
+        let fields = errors.iter().filter(|(field, _)| !field.is_empty()).count();
+        let title = given(title.clone()).unwrap_or_else(|| default_title(fields));
         let items: Vec<_> =
             errors.into_iter().map(|(field, message)| view! { <li>{linked(&field, message)}</li> }).collect();
         Some(view! {
@@ -35,9 +36,9 @@ pub fn ErrorSummary(
     }
 }
 
-/// What stands above the list, where the form says nothing else.
-pub(crate) fn to_put_right(errors: usize) -> String {
-    t!(forms.fix_fields, count = errors)
+/// The title of a list in which this many errors name a field, unless the form has its own.
+pub(crate) fn default_title(fields: usize) -> String {
+    if fields == 0 { t!(forms.not_submitted).to_owned() } else { t!(forms.fix_fields, count = fields) }
 }
 
 fn linked(field: &str, message: String) -> AnyView {
@@ -65,9 +66,15 @@ mod tests {
     }
 
     #[test]
+    fn a_refusal_that_names_no_field_asks_to_fix_none() {
+        let html = html(&[("", "Someone else changed this")]);
+        assert!(html.contains("submit this form") && !html.contains("to continue"), "{html}");
+    }
+
+    #[test]
     fn every_error_leads_to_its_field_and_one_of_the_whole_form_leads_nowhere() {
         let html = html(&[("name", "Enter a name"), ("", "The policy asks for nothing")]);
-        assert!(html.contains("Fix 2 fields to continue"), "{html}");
+        assert!(html.contains("Fix 1 field to continue"), "{html}");
         assert!(html.contains(r##"href="#name""##), "{html}");
         assert!(html.contains("<li>The policy asks for nothing"), "{html}");
     }

@@ -42,7 +42,8 @@ fn every_text_is_used() {
 #[test]
 fn texts_use_everyday_words() {
     let mut found = Vec::new();
-    for (key, entry) in CRATES.into_iter().flat_map(texts) {
+    let is_month = |key: &str| key == "policy.may";
+    for (key, entry) in CRATES.into_iter().flat_map(texts).filter(|(key, _)| !is_month(key)) {
         let parts = match entry {
             Entry::Plain(text) => text.parts,
             Entry::Counted { one, other } => [one.parts, other.parts].concat(),

@@ -24,9 +24,20 @@ pub fn composed(text: &str) -> String {
     if text.is_ascii() { text.to_owned() } else { unicode::composed(text) }
 }
 
+/// The text in Unicode's form NFD: each accent is a character of its own.
+pub fn decomposed(text: &str) -> String {
+    if text.is_ascii() { text.to_owned() } else { unicode::decomposed(text) }
+}
+
+/// The text without its accents.
+pub fn unaccented(text: &str) -> String {
+    if text.is_ascii() { text.to_owned() } else { unicode::without_marks(&unicode::decomposed(text)) }
+}
+
 #[cfg(not(target_arch = "wasm32"))]
 mod unicode {
     use unicode_normalization::UnicodeNormalization;
+    use unicode_normalization::char::is_combining_mark;
 
     pub(super) fn lower(text: &str) -> String {
         text.to_lowercase()
@@ -39,11 +50,19 @@ mod unicode {
     pub(super) fn composed(text: &str) -> String {
         text.nfc().collect()
     }
+
+    pub(super) fn decomposed(text: &str) -> String {
+        text.nfd().collect()
+    }
+
+    pub(super) fn without_marks(text: &str) -> String {
+        text.replace(is_combining_mark, "")
+    }
 }
 
 #[cfg(target_arch = "wasm32")]
 mod unicode {
-    use js_sys::JsString;
+    use js_sys::{JsString, RegExp};
 
     pub(super) fn lower(text: &str) -> String {
         JsString::from(text).to_lower_case().into()
@@ -55,6 +74,14 @@ mod unicode {
 
     pub(super) fn composed(text: &str) -> String {
         JsString::from(text).normalize("NFC").into()
+    }
+
+    pub(super) fn decomposed(text: &str) -> String {
+        JsString::from(text).normalize("NFD").into()
+    }
+
+    pub(super) fn without_marks(text: &str) -> String {
+        JsString::from(text).replace_by_pattern(&RegExp::new(r"\p{M}", "gu"), "").into()
     }
 }
 
@@ -81,5 +108,11 @@ mod tests {
     fn a_letter_and_its_accent_become_one_character() {
         assert_eq!(composed("e\u{301}quipe"), "équipe");
         assert_eq!(composed("équipe"), "équipe");
+    }
+
+    #[test]
+    fn accents_come_apart_and_off() {
+        assert_eq!(decomposed("équipe"), "e\u{301}quipe");
+        assert_eq!(unaccented("Équipe sécurite\u{301} ß"), "Equipe securite ß");
     }
 }

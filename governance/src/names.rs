@@ -3,10 +3,9 @@
 //! A name can be typed in several ways that look alike: `é` as one character or as two, a no-break space, capitals.
 //! Names are stored as they were typed and compared here, so that every part of Countersign gives the same answer.
 
-use crate::letters::{capital, composed, lower, upper};
+use crate::letters::{capital, composed, decomposed, lower, upper};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
-use unicode_normalization::UnicodeNormalization;
 
 /// The form in which names are compared: NFC, one plain space between words, no difference of case.
 ///
@@ -100,7 +99,7 @@ pub fn spellings(text: &str) -> BTreeSet<String> {
     }
     let small = lower(text);
     let cases = [text.to_owned(), upper(text), capital(&small), small];
-    cases.iter().flat_map(|text| [text.clone(), composed(text), text.nfd().collect()]).collect()
+    cases.iter().flat_map(|text| [text.clone(), composed(text), decomposed(text)]).collect()
 }
 
 #[cfg(test)]

@@ -1,9 +1,8 @@
 //! The name that someone probably meant by one that doesn't exist.
 
+use crate::letters::unaccented;
 use crate::names;
 use strsim::generic_levenshtein;
-use unicode_normalization::UnicodeNormalization;
-use unicode_normalization::char::is_combining_mark;
 
 /// The known name that is closest to a text. `None` where nothing is close enough to be meant.
 ///
@@ -26,7 +25,7 @@ pub fn nearest<'a>(text: &str, known: impl IntoIterator<Item = &'a str>) -> Opti
 const SHORTEST: usize = 3;
 
 fn letters(name: &str) -> Vec<char> {
-    names::key(name).nfd().filter(|letter| !is_combining_mark(*letter)).collect()
+    unaccented(&names::key(name)).chars().collect()
 }
 
 #[cfg(test)]

@@ -6,6 +6,10 @@ use clap::Parser;
 use server::commands;
 use server::config::Cli;
 
+/// Pages make many small allocations. With the system's allocator, they take a fifth of the CPU time.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 #[tokio::main]
 async fn main() -> ExitCode {
     match commands::run(Cli::parse()).await {

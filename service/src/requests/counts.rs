@@ -27,13 +27,14 @@ pub async fn counts(system: &System, caller: &Caller) -> Result<Counts, Error> {
     tx.permissions(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let now = system.now();
+    let stale_before = now - STALE_AFTER;
     look(&tx, caller.organization, |all| {
         let mut counts = Counts { waiting_for_me: waiting(all, caller, &roster, now), ..Counts::default() };
         for request in all.iter() {
             let pending = request.is(StateName::Pending, now);
             let open = request.is(request.state, now);
             counts.pending += u64::from(pending);
-            counts.stale += u64::from(pending && request.opened_at < now - STALE_AFTER);
+            counts.stale += u64::from(pending && request.opened_at < stale_before);
             counts.mine += u64::from(open && request.requester == caller.member);
         }
         counts

@@ -128,7 +128,8 @@ async fn needing(
             criteria.can_approve = Some((true, approvable));
         }
     }
-    let needing = look(tx, caller.organization, |all| all.needing(caller.member, &facts.roster, now)).await?;
+    let mut needing = look(tx, caller.organization, |all| all.needing(caller.member, &facts.roster, now)).await?;
+    needing.sort_unstable_by_key(|id| id.as_u128());
     criteria.needs = Some((wanted, needing));
     Ok(Some(criteria))
 }

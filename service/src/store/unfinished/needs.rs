@@ -42,7 +42,7 @@ impl Answers {
 }
 
 impl All {
-    /// The ids of those that need a member's approval, in order. That is what people are told waits for them: the badge, the
+    /// The ids of those that need a member's approval. That is what people are told waits for them: the badge, the
     /// inbox and the page's title count nothing else.
     pub(crate) fn needing(&self, member: MemberId, roster: &Roster, now: Timestamp) -> Vec<Uuid> {
         let approvable = LazyCell::new(|| self.approvable(member, roster));
@@ -78,7 +78,6 @@ impl All {
         if missed {
             self.answers.keep(member, roster, answers);
         }
-        needing.sort_by_key(Uuid::as_u128);
         needing
     }
 

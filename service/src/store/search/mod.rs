@@ -14,9 +14,10 @@ mod order;
 pub(super) use conditions::{common, containing, patterns, probe, reviewed};
 pub use order::{Cursor, Order, risk_rank};
 
+use super::Tx;
 use super::entities::{request_places, request_policies, requests};
+use super::requests::{due, of_rows};
 use super::unfinished::{Approvable, Unfinished, look};
-use super::{Tx, requests::of_rows};
 use crate::Error;
 use conditions::conditions;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
@@ -25,6 +26,7 @@ use governance::request::{Request, StateName};
 use governance::{ActionType, Timestamp};
 use sea_orm::sea_query::{Expr, ExprTrait, IntoColumnRef, Order as Direction, Query, SelectStatement};
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, Iterable, QueryFilter, Select};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -73,6 +75,8 @@ pub enum States {
     Decided,
     /// This one.
     Only(StateName),
+    /// This one as it's stored, even if a deadline has come since.
+    Recorded(StateName),
 }
 
 /// What a text finds.
@@ -158,6 +162,7 @@ async fn of_database(
     now: Timestamp,
 ) -> Result<Vec<requests::Model>, Error> {
     let wanted = usize::try_from(page.limit).unwrap_or(usize::MAX);
+    let criteria = &*narrowed(tx, criteria, now).await?;
     let mut found: Vec<requests::Model> = Vec::new();
     loop {
         let query = tx.get_database_backend().build(&select(organization, criteria, &page, now));
@@ -171,6 +176,15 @@ async fn of_database(
         }
         page.limit = Ord::min(page.limit * 2, ROWS_MOST);
     }
+}
+
+/// No index has both the requests that are recorded as expired and those that are due, so a database walks the whole history for
+/// them. But nearly always none is due.
+async fn narrowed<'a>(tx: &Tx, criteria: &'a Criteria, now: Timestamp) -> Result<Cow<'a, Criteria>, Error> {
+    if criteria.states == States::Only(StateName::Expired) && due(tx, now, 1).await?.is_empty() {
+        return Ok(Cow::Owned(Criteria { states: States::Recorded(StateName::Expired), ..criteria.clone() }));
+    }
+    Ok(Cow::Borrowed(criteria))
 }
 
 /// What waits for a member, where nothing is asked of it that memory does not know: the database would walk over all

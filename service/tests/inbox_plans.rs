@@ -8,6 +8,7 @@ use governance::request::{STALE_AFTER, StateName};
 use governance::samples::{noon, production_gate_body};
 use governance::{ActionType, Target};
 use sea_orm::{ConnectionTrait, DatabaseBackend, QueryOrder, QueryTrait, Statement};
+use service::directory::members;
 use service::policies;
 use service::store::entities::requests::Column;
 use service::store::requests::{select_approved_by_some, select_belonging, select_due};
@@ -115,6 +116,30 @@ async fn no_page_of_the_inbox_scans_a_table_and_no_tab_sorts() {
             "{seen:#?}"
         );
     }
+}
+
+#[tokio::test]
+async fn expired_requests_are_read_along_their_state() {
+    let (world, cast, _) = busy().await;
+    let tx = world.system.store.read().await.unwrap();
+    let expired = Criteria { states: States::Recorded(StateName::Expired), ..Criteria::default() };
+    let select =
+        search::select(cast.organization, &expired, &Part { order: Order::Newest, after: None, limit: 51 }, noon());
+    let seen = plan(&tx, tx.get_database_backend().build(&select)).await;
+    // PostgreSQL goes by its statistics.
+    let by_state =
+        seen.iter().any(|line| line.contains("state=?")) || tx.get_database_backend() == DatabaseBackend::Postgres;
+    assert!(by_state && !scans(&seen), "{seen:#?}");
+}
+
+#[tokio::test]
+async fn a_deactivation_that_blocks_nothing_reads_no_request() {
+    let (world, cast, _) = busy().await;
+    let impact = || members::impact_of_deactivation(&world.system, &cast.di, cast.el.member);
+    assert!(impact().await.unwrap().is_empty());
+    let before = world.system.store.statements();
+    assert!(impact().await.unwrap().is_empty());
+    assert_eq!(world.system.store.statements() - before, 1, "only the organization's row");
 }
 
 #[tokio::test]

@@ -163,6 +163,25 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
     Impact { policies, requests: impossible, members: Vec::new() }
 }
 
+/// Which policies no one could satisfy by one roster. Quick for thousands of requests, so it can find the few that
+/// [`impact`] has to see.
+pub struct Blocked<'a> {
+    roster: &'a Roster,
+    versions: BTreeMap<(TemplateId, u32), Judged<'a>>,
+}
+
+impl<'a> Blocked<'a> {
+    pub fn by(roster: &'a Roster) -> Self {
+        Self { roster, versions: BTreeMap::new() }
+    }
+
+    /// Whether no one could satisfy a policy on a request of these requesters.
+    pub fn has(&mut self, policy: &'a Policy, requesters: Requesters) -> bool {
+        let new = || Judged::new(policy, self.roster);
+        !self.versions.entry((policy.id, policy.version)).or_insert_with(new).reasons(requesters).is_empty()
+    }
+}
+
 /// A version of a policy by one roster, with what it has answered.
 struct Judged<'a> {
     supply: Supply<'a>,

@@ -5,7 +5,8 @@
 //! what it would do ([`Error::Unconfirmed`]) until the caller confirms it by the digest of just that:
 //! where it would do something else by then, it is refused again.
 
-use crate::store::search::{self, Criteria, Order, Part, States};
+use crate::store::search::{self, Criteria, Order, States};
+use crate::store::unfinished::look_or_read;
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::PolicySet;
@@ -14,7 +15,7 @@ use governance::payload::Digest;
 use governance::people::{Member, OrgRole, Roster};
 
 /// How many pending requests are read at a time.
-const BATCH: u64 = 500;
+const BATCH: usize = 500;
 
 /// Before a change: lets it pass if nothing becomes impossible, or if the caller has confirmed what
 /// does.
@@ -45,16 +46,14 @@ pub(crate) async fn of(
 ) -> Result<Impact, Error> {
     let policies = facts::policy_set(tx, caller.organization).await?;
     let mut found = impact(before, after, &policies, &[]);
-    let criteria = Criteria { states: States::Pending, ..Criteria::default() };
-    let mut part = Part { order: Order::Oldest, after: None, limit: BATCH };
-    loop {
-        let batch = search::find(tx, caller.organization, &criteria, &part, system.now()).await?;
-        part.after = batch.last().map(|request| part.order.cursor(request.number, request.definition.risk));
+    let (organization, now) = (caller.organization, system.now());
+    let blocked = look_or_read(tx, organization, |all| all.newly_blocked(before, after, now)).await?;
+    let pending = Criteria { states: States::Pending, ..Criteria::default() };
+    for ids in blocked.chunks(BATCH) {
+        let batch = search::find_few(tx, organization, &pending, ids, Order::Oldest, now).await?;
         found.requests.extend(impact(before, after, &PolicySet::default(), &batch).requests);
-        if (batch.len() as u64) < BATCH {
-            return Ok(found);
-        }
     }
+    Ok(found)
 }
 
 /// The roster in which every member is changed like this.

@@ -18,8 +18,9 @@ use super::search::{Cursor, Order, Part};
 use super::{Tx, kept};
 use crate::Error;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
+use governance::impact::Blocked;
 use governance::policy::{Approval, Policy};
-use governance::{Requesters, StateName, Timestamp};
+use governance::{Requesters, Roster, StateName, Timestamp};
 use needs::Answers;
 use news::News;
 use std::cmp::Ordering;
@@ -143,6 +144,19 @@ impl All {
         in_order.filter(behind).filter(|request| fits(request)).take(limit).map(|request| request.id).collect()
     }
 
+    /// The ids of pending requests that someone could finish `before` a change of people, but no one `after` it.
+    pub(crate) fn newly_blocked(&self, before: &Roster, after: &Roster, now: Timestamp) -> Vec<Uuid> {
+        let mut rosters = [before, after].map(Blocked::by);
+        let is_newly_blocked = |request: &&Unfinished| {
+            let policies = || request.awaits.iter().filter_map(|frozen| self.policies.get(frozen));
+            let [before, after] = &mut rosters;
+            policies().any(|policy| after.has(policy, request.requesters()))
+                && !policies().any(|policy| before.has(policy, request.requesters()))
+        };
+        let pending = self.iter().filter(|request| request.is(StateName::Pending, now));
+        pending.filter(is_newly_blocked).map(|request| request.id).collect()
+    }
+
     /// The ids of pending requests for break-glass.
     pub(crate) fn emergencies(&self, now: Timestamp) -> Vec<Uuid> {
         let pending = self.iter().filter(|request| request.is_emergency && request.is(StateName::Pending, now));
@@ -174,6 +188,20 @@ pub(crate) async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl Fn
         all.clone()
     };
     tx.unfinished()?.weigh(organization, all.requests.len() + 1, REQUESTS);
+    Ok(work(&all))
+}
+
+/// The same in any transaction. One that writes reads them all for itself, and keeps nothing.
+pub(crate) async fn look_or_read<T>(
+    tx: &Tx,
+    organization: OrganizationId,
+    work: impl FnOnce(&All) -> T,
+) -> Result<T, Error> {
+    if tx.reads() {
+        return look(tx, organization, work).await;
+    }
+    let (row, mut all) = (snapshot(tx, organization).await?.row, All::default());
+    News::read(tx, &row, &all).await?.add_to(&mut all);
     Ok(work(&all))
 }
 

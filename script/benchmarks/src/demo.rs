@@ -24,6 +24,8 @@ pub struct Demo {
     pub token: Caller,
     /// The id of the first environment.
     pub environment: String,
+    /// The id of the first member by name.
+    pub member: String,
     /// The id of a request that waits for its second approval.
     pub pending: String,
     /// The id of an approved one.
@@ -47,12 +49,14 @@ impl Demo {
             people.insert(person, client.sign_in(&email, "northwind-demo").await?);
         }
         let environment = protect(&mut client, &people["marcus"]).await?;
+        let members = json_of(&client.get("/api/v1/members?limit=1", Some(&people["marcus"])).await?)?;
         let mut demo = Self {
             program: program.to_owned(),
             database,
             people,
             token,
             environment,
+            member: members["items"][0]["id"].as_str().context("there are no members")?.to_owned(),
             pending: String::new(),
             approved: String::new(),
         };

@@ -10,14 +10,12 @@ pub struct Migration;
 #[async_trait::async_trait]
 impl MigrationTrait for Migration {
     async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        let mut column = big_integer("unlisted");
+        let mut column = big_integer("listed");
         column.default(0);
-        manager.alter_table(Table::alter().table("insight_progress").add_column(column).to_owned()).await?;
-        manager.get_connection().execute_unprepared(r#"UPDATE insight_progress SET unlisted = "sequence""#).await?;
-        Ok(())
+        manager.alter_table(Table::alter().table("insight_progress").add_column(column).to_owned()).await
     }
 
     async fn down(&self, manager: &SchemaManager) -> Result<(), DbErr> {
-        manager.alter_table(Table::alter().table("insight_progress").drop_column("unlisted").to_owned()).await
+        manager.alter_table(Table::alter().table("insight_progress").drop_column("listed").to_owned()).await
     }
 }

@@ -8,8 +8,9 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
     pub sequence: i64,
-    /// Requests that ended up to this event are counted, but not yet listed as expired or for pairs of people.
-    pub unlisted: i64,
+    /// Up to this event, requests are also listed as expired and for pairs of people. It lags behind what an earlier release
+    /// counted, before an upgrade or beside a newer process.
+    pub listed: i64,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -21,19 +21,18 @@ pub struct Piece {
     pub organization: OrganizationId,
     pub after: i64,
     pub through: i64,
-    /// Whether they were counted before an upgrade, and only their rows for expired requests and pairs are missing.
+    /// Whether an earlier release counted them, and only their rows for expired requests and pairs are missing.
     pub backfill: bool,
 }
 
-/// The next piece of each log that is not counted to its end, with so many events at most. A log that is counted
-/// is then backfilled, the latest events first.
+/// The next piece of each log that is not counted to its end, with so many events at most. Backfills come first.
 ///
 /// # Errors
 /// Only internal ones.
 pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
     let counted: Vec<progress::Model> = progress::Entity::find().all(&**tx).await?;
     let counted: BTreeMap<Uuid, (i64, i64)> =
-        counted.into_iter().map(|row| (row.organization_id, (row.sequence, row.unlisted))).collect();
+        counted.into_iter().map(|row| (row.organization_id, (row.sequence, row.listed))).collect();
     let newest: Vec<(Uuid, i64)> = organizations::Entity::find()
         .select_only()
         .columns([organizations::Column::Id, organizations::Column::EventSequence])
@@ -41,10 +40,9 @@ pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
         .all(&**tx)
         .await?;
     let piece = |(id, newest): (Uuid, i64)| {
-        let (sequence, unlisted) = counted.get(&id).copied().unwrap_or_default();
-        let backfill = sequence >= newest;
-        let (after, through) =
-            if backfill { ((unlisted - most).max(0), unlisted) } else { (sequence, newest.min(sequence + most)) };
+        let (sequence, after) = counted.get(&id).copied().unwrap_or_default();
+        let backfill = after < sequence;
+        let through = (after + most).min(if backfill { sequence } else { newest });
         (after < through).then_some(Piece { organization: OrganizationId(id), after, through, backfill })
     };
     Ok(newest.into_iter().filter_map(piece).collect())
@@ -56,7 +54,7 @@ pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
 /// Only internal ones.
 pub async fn counted(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let row = progress::Entity::find_by_id(organization.0).one(&**tx).await?;
-    Ok(row.map_or(0, |row| row.sequence - row.unlisted))
+    Ok(row.map_or(0, |row| row.listed))
 }
 
 /// The requests whose wait ended for the first time within a piece.
@@ -117,18 +115,12 @@ pub async fn count(
     roster: &Roster,
 ) -> Result<bool, Error> {
     let organization = piece.organization.0;
-    let start = progress::ActiveModel { organization_id: Set(organization), sequence: Set(0), unlisted: Set(0) };
+    let start = progress::ActiveModel { organization_id: Set(organization), sequence: Set(0), listed: Set(0) };
     let once = OnConflict::column(progress::Column::OrganizationId).do_nothing().to_owned();
     progress::Entity::insert(start).on_conflict(once).exec_without_returning(&**tx).await?;
     let row = progress::Entity::find_by_id(organization).lock_exclusive().one(&**tx).await?;
-    let (column, before, after) = if piece.backfill {
-        (progress::Column::Unlisted, piece.through, piece.after)
-    } else {
-        (progress::Column::Sequence, piece.after, piece.through)
-    };
-    if row.map(|row| if piece.backfill { row.unlisted } else { row.sequence }) != Some(before) {
-        return Ok(false);
-    }
+    let is_next = |row: &progress::Model| row.listed == piece.after && (piece.backfill || row.sequence == piece.after);
+    let Some(row) = row.filter(is_next) else { return Ok(false) };
     for (day, ended) in by_day {
         if !piece.backfill {
             count_day(tx, piece.organization, *day, ended, roster).await?;
@@ -136,7 +128,8 @@ pub async fn count(
         list_expired_and_pairs(tx, piece.organization, *day, ended).await?;
     }
     progress::Entity::update_many()
-        .col_expr(column, Expr::value(after))
+        .col_expr(progress::Column::Sequence, Expr::value(row.sequence.max(piece.through)))
+        .col_expr(progress::Column::Listed, Expr::value(piece.through))
         .filter(progress::Column::OrganizationId.eq(organization))
         .exec(&**tx)
         .await?;

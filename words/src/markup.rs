@@ -57,6 +57,12 @@ fn text(call: Call) -> TokenStream {
 
 fn rich(call: &Call) -> Result<TokenStream, String> {
     let Entry::Plain(text) = &call.entry else { return Err("rich! can't count. Give it a t! that does".to_owned()) };
+    if text.placeholders().count() > call.entry.placeholders().len() {
+        return Err(format!("a placeholder that is a view can appear only once: {}", text.written));
+    }
+    if text.placeholders().any(|name| text.written.contains(&format!("{{{name}:"))) {
+        return Err(format!("a placeholder that is a view can't have a format: {}", text.written));
+    }
     let parts = text.parts.iter().map(|part| match part {
         Part::Words(words) => Ok(quote!(#words)),
         Part::Placeholder(name) => {

@@ -42,11 +42,8 @@ impl Why<'_> {
     /// Why the policy of that name applies or not.
     pub(super) fn matched(&self, name: &str) -> Vec<String> {
         let decision = &self.came.decision;
-        let about = |finding: &&Finding| {
-            let applies = finding.says.strip_prefix(name);
-            applies.is_some_and(|rest| matches!(rest, " applies" | " doesn't apply"))
-        };
-        decision.findings.iter().filter(about).map(reasons).collect()
+        let about = [t!(evaluation.applies, policy = name), t!(evaluation.does_not_apply, policy = name)];
+        decision.findings.iter().filter(|finding| about.contains(&finding.says)).map(reasons).collect()
     }
 
     /// What the policy of that name still needs.

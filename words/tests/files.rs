@@ -103,11 +103,15 @@ fn sources(name: &str) -> impl Iterator<Item = (PathBuf, TokenStream)> {
     })
 }
 
-/// Gives the name and the input of each call of a macro, at any depth.
+/// Gives the name and the input of each call of a macro, at any depth, except in tests.
 fn each_call(code: TokenStream, found: &mut impl FnMut(&str, TokenStream)) {
     let tokens: Vec<TokenTree> = code.into_iter().collect();
     for (at, token) in tokens.iter().enumerate() {
         let TokenTree::Group(group) = token else { continue };
+        if matches!(&tokens[..at], [.., TokenTree::Ident(item), TokenTree::Ident(name)] if item == "mod" && name == "tests")
+        {
+            continue;
+        }
         if let [.., TokenTree::Ident(name), TokenTree::Punct(bang)] = &tokens[..at]
             && bang.as_char() == '!'
             && group.delimiter() != Delimiter::Bracket

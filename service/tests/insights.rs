@@ -192,18 +192,19 @@ async fn expired_requests_and_pairs_are_listed_for_their_days_also_after_an_upgr
 async fn each_age_lists_exactly_the_requests_that_it_counts() {
     let (world, cast) = gated().await;
     // They end up exactly 4 hours, exactly 1 hour, and 59 minutes old.
+    let mut ids = Vec::new();
     for minutes in [180, 1, 59] {
-        open(&world, &cast.el).await;
+        ids.push(open(&world, &cast.el).await);
         world.clock.advance(TimeDelta::minutes(minutes));
     }
     let counts: Vec<u64> = month(&world, &cast.di).await.pending.iter().map(|age| age.count).collect();
     assert_eq!(counts, [1, 1, 1, 0, 0]);
-    let expected: [&[u64]; 5] = [&[3], &[2], &[1], &[], &[]];
-    for (age, numbers) in Age::ALL.into_iter().zip(expected) {
+    let expected = [&ids[2..], &ids[1..2], &ids[..1], &[], &[]];
+    for (age, ids) in Age::ALL.into_iter().zip(expected) {
         let filter =
             requests::Filter { status: Some(requests::Status::Pending), age: Some(age), ..requests::Filter::default() };
         let page = requests::list(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap();
-        assert_eq!(page.items.iter().map(|request| request.number).collect::<Vec<_>>(), numbers, "{age:?}");
+        assert_eq!(page.items.iter().map(|request| request.id).collect::<Vec<_>>(), ids, "{age:?}");
     }
 }
 

@@ -33,7 +33,7 @@ pub struct Refused {
 impl Refused {
     /// A refusal with a status and one sentence.
     pub fn new(status: u16, message: impl Into<String>) -> Self {
-        Self { status, message: message.into(), ..Self::default() }
+        Self { status, message: quoted(&message.into()), ..Self::default() }
     }
 
     /// Fields to mend (422). Add them with [`Refused::field`].
@@ -59,7 +59,7 @@ impl Refused {
     /// Adds a sentence to one field.
     #[must_use]
     pub fn field(mut self, name: impl Into<String>, message: impl Into<String>) -> Self {
-        self.errors.insert(name.into(), message.into());
+        self.errors.insert(name.into(), quoted(&message.into()));
         self
     }
 }
@@ -68,6 +68,16 @@ impl Refused {
 pub(crate) fn sentence(text: &str) -> String {
     let stop = if text.ends_with(['.', '!', '?']) { "" } else { "." };
     capital(text) + stop
+}
+
+/// An error as a page shows it. The API and the command put what someone typed between backticks, and pages between quotes.
+pub(crate) fn quoted(error: &str) -> String {
+    // A backtick was typed, so no one knows which ones belong together.
+    if error.matches('`').count() % 2 == 1 {
+        return error.to_owned();
+    }
+    let part = |(place, text): (usize, &str)| if place % 2 == 0 { text.to_owned() } else { format!("“{text}”") };
+    error.split('`').enumerate().map(part).collect()
 }
 
 impl FromServerFnError for Refused {

@@ -6,6 +6,7 @@ use service::Error;
 use uuid::Uuid;
 
 use crate::Refused;
+use crate::refused::quoted;
 pub(crate) use crate::refused::sentence;
 
 /// The HTTP status that says the same as the error.
@@ -112,7 +113,7 @@ impl From<Error> for Refused {
 /// told there, where the form has one.
 fn violated(code: u16, violations: Vec<Violation>) -> Refused {
     let (reasons, others): (Vec<_>, Vec<_>) = violations.into_iter().partition(Violation::is_of_reason);
-    let says = |violations: Vec<Violation>| violations.into_iter().map(|violation| violation.message);
+    let says = |violations: Vec<Violation>| violations.into_iter().map(|violation| quoted(&violation.message));
     // Each begins with the name of a policy, which keeps its letters.
     let missing = says(reasons).collect::<Vec<_>>().join("; ");
     let refused = Refused { details: says(others).collect(), ..Refused::new(code, t!(problems.policy_violations)) };
@@ -134,6 +135,14 @@ mod tests {
         assert_eq!(refused.status, 422);
         assert_eq!(refused.errors["name"], "Is required.");
         assert_eq!(refused.errors["quorum.minApprovals"], "Must be at least 1.");
+    }
+
+    #[test]
+    fn a_page_quotes_what_was_typed_without_backticks() {
+        let says = |message| Refused::from(Error::field("team", message)).errors["team"].clone();
+        assert_eq!(says("team `sre` not found. Try `SRE`"), "Team “sre” not found. Try “SRE”.");
+        assert_eq!(says("team `a`b` not found"), "Team `a`b` not found.");
+        assert_eq!(Refused::from(Error::Conflict("`api` is in use".into())).message, "“api” is in use.");
     }
 
     #[test]

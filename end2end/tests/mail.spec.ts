@@ -19,7 +19,7 @@ test("one chooses what is mailed and when, and is mailed what waits", async ({ r
   const zone = told.getByRole("combobox", { name: "Time zone" });
   await zone.fill("Berlin");
   await cy.getByRole("button", { name: "Save notifications" }).click();
-  await expectError(zone, /Time zone `Berlin` not found\. Did you mean Europe\/Berlin\?/);
+  await expectError(zone, /Time zone “Berlin” not found\. Did you mean Europe\/Berlin\?/);
   await expect(zone, "told also where no hours are set").toHaveValue("Berlin");
   await zone.fill("Europe/Berlin");
   await told.getByRole("combobox", { name: "No email from" }).selectOption("22:00");

@@ -50,8 +50,8 @@ test("a simulation names every policy with its reason, and its address can be sh
 test("what is wrong with a simulation stands beside its fields", async ({ owner, rest, visit }) => {
   await api(rest);
   await visit(owner, "/simulator?action=release.deploy&actor=nobody&by=nobody&verdict=approve");
-  await expectError(main(owner).getByLabel("Requester"), /Member `nobody` not found/);
-  await expectError(owner.getByLabel("Reviewer 1"), /Member `nobody` not found/);
+  await expectError(main(owner).getByLabel("Requester"), /Member “nobody” not found/);
+  await expectError(owner.getByLabel("Reviewer 1"), /Member “nobody” not found/);
 });
 
 test("a replay lists what a policy would have gated, with links", async ({ owner, rest, visit, axe }) => {

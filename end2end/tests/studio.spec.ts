@@ -114,7 +114,7 @@ test("many teams are searched for", { tag: "@also-without-script" }, async ({ re
   }
 
   await owner.getByRole("button", { name: "Create policy" }).click();
-  await expectError(picker(owner, legend), /Team `nobody` not found/i);
+  await expectError(picker(owner, legend), /Team “nobody” not found/i);
   await expect(picker(owner, legend)).toHaveValue(hydrated ? "payments, nobody" : "SRE, payments, nobody");
   await expect(chosen).toHaveCount(hydrated ? 1 : 0);
   await axe(owner);

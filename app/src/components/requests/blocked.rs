@@ -8,8 +8,8 @@ use words::view;
 use super::visible::visible;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Notice, Tone};
+use crate::refused::{quoted, sentence};
 use crate::server_functions::requests::AllowOlderRequest;
-use crate::status::sentence;
 
 /// Everything that a claim would be refused for, and the button that lets an older request run all the same. Nothing
 /// where a claim would succeed.
@@ -25,8 +25,10 @@ pub fn BlockedNotice(request: RequestView) -> impl IntoView {
             </Form>
         }
     });
-    let reasons: Vec<_> =
-        blocked_by.iter().map(|violation| view! { <li>{visible(&sentence(&violation.message)).0}</li> }).collect();
+    let reasons: Vec<_> = blocked_by
+        .iter()
+        .map(|violation| view! { <li>{visible(&sentence(&quoted(&violation.message))).0}</li> })
+        .collect();
     (!reasons.is_empty()).then(move || {
         view! {
             <Notice tone=Tone::Warn title=t!(request_run.blocked_title)>

@@ -1,6 +1,6 @@
 //! What the fields of the editor are called.
 
-use crate::refused::sentence;
+use crate::refused::{quoted, sentence};
 
 /// The labels of the fields of which something can be wrong, in their order. Each is what stands at the field itself.
 pub const LABELS: [(&str, &str); 26] = [
@@ -38,10 +38,10 @@ pub fn label(field: &str) -> &str {
 }
 
 /// What is wrong with a field, as a sentence that calls other fields by their labels. The rules name them as REST and
-/// files do (`startHour`); what somebody wrote stands between backticks and stays as it is.
+/// files do (`startHour`); what someone typed is quoted and stays as it is.
 pub fn in_labels(message: &str) -> String {
-    let part = |(place, text): (usize, &str)| if place % 2 == 0 { labelled(text) } else { text.to_owned() };
-    sentence(&message.split('`').enumerate().map(part).collect::<Vec<_>>().join("`"))
+    let part = |text: &str| if text.ends_with('”') { text.to_owned() } else { labelled(text) };
+    sentence(&quoted(message).split_inclusive(['“', '”']).map(part).collect::<String>())
 }
 
 fn labelled(text: &str) -> String {
@@ -59,7 +59,7 @@ mod tests {
     #[test]
     fn a_message_calls_fields_by_their_labels_and_leaves_what_somebody_wrote_as_it_is() {
         assert_eq!(in_labels("is required with startHour"), "Is required with “From hour”.");
-        assert_eq!(in_labels("team `startHour` not found"), "Team `startHour` not found.");
+        assert_eq!(in_labels("team `startHour` not found"), "Team “startHour” not found.");
         assert_eq!(in_labels("must be one of organization, project"), "Must be one of organization, project.");
     }
 }

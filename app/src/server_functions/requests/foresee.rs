@@ -87,6 +87,7 @@ pub async fn foreseen(
     target: &governance::wire::requests::TargetBody,
     reason: &str,
 ) -> Result<Foreseen, Refused> {
+    use crate::refused::quoted;
     use crate::session::{caller, system};
     use governance::evaluation::Finding;
     use governance::policy::Mode;
@@ -122,7 +123,7 @@ pub async fn foreseen(
         policies,
         finish: preview.finish,
         freezes: preview.freezes,
-        violations: preview.violations.into_iter().map(|violation| violation.message).collect(),
+        violations: preview.violations.into_iter().map(|violation| quoted(&violation.message)).collect(),
         others: preview.findings.into_iter().filter(|finding| !finding.holds).filter_map(unmatched).collect(),
         runs,
     })

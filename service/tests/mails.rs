@@ -4,6 +4,7 @@ use crate::break_glass::hour;
 use crate::support::{Cast, World, field, no, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
+use governance::action::ActionBody;
 use governance::event::NotificationKind;
 use governance::ids::RequestId;
 use governance::policy::PolicyBody;
@@ -19,7 +20,7 @@ use sea_orm::ConnectionTrait;
 use service::mail::sending::{self, Parcel};
 use service::notifications::{open_request, preferences, set_preferences};
 use service::store::{Store, mails};
-use service::{Caller, Error, System, bindings, break_glass, mail, policies, requests};
+use service::{Caller, Error, System, actions, bindings, break_glass, mail, policies, requests};
 use std::sync::Arc;
 
 const FROM: &str = "Countersign <countersign@example.com>";
@@ -138,6 +139,27 @@ async fn those_who_can_finish_a_request_are_mailed_and_then_what_came_of_it_in_t
     assert!(then.letter.text.contains(why), "{}", then.letter.text);
     settle(&world, &parcels, &Outcome::Sent).await;
     assert_eq!(sent(&world).await, Vec::<String>::new(), "nothing is sent twice");
+}
+
+#[tokio::test]
+async fn an_email_names_an_own_action_in_its_words() {
+    let every_action = PolicyBody { actions: Vec::new(), quorum: one_approval(), ..production_gate_body() };
+    let (world, cast) = mailing_by(every_action).await;
+    let action =
+        ActionBody { key: "terraform.apply".into(), verb: "Apply Terraform plan to".into(), ..ActionBody::default() };
+    actions::create(&world.system, &cast.di, &action).await.unwrap();
+    let body = OpenBody {
+        action: action.key,
+        target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
+        reason: "New database".into(),
+        ..OpenBody::default()
+    };
+    let number = requests::open(&world.system, &cast.el, body, None).await.unwrap().request.number;
+    let parcels = due(&world).await;
+    let to_ana = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
+    assert_eq!(to_ana.letter.subject, format!("Apply Terraform plan to api / production (#{number})"));
+    assert_eq!(begins(to_ana), format!("#{number} needs your approval"));
+    assert!(to_ana.letter.text.contains("Terraform Apply (terraform.apply)"), "{}", to_ana.letter.text);
 }
 
 #[tokio::test]

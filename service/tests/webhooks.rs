@@ -3,7 +3,9 @@
 use crate::support::{Cast, World, field, no, world, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
+use governance::action::ActionBody;
 use governance::ids::{DeliveryId, WebhookId};
+use governance::policy::PolicyBody;
 use governance::request::Verdict;
 use governance::samples::production_gate_body;
 use governance::wire::directory::TeamBody;
@@ -16,7 +18,7 @@ use sea_orm::ConnectionTrait;
 use service::directory::teams;
 use service::page::Seek;
 use service::webhooks::sending::{self, Attempt, DueDelivery};
-use service::{Caller, Error, Idempotency, System, bindings, policies, requests, webhooks};
+use service::{Caller, Error, Idempotency, System, actions, bindings, policies, requests, webhooks};
 use std::time::Duration;
 
 fn body(name: &str, events: &[&str]) -> WebhookBody {
@@ -449,6 +451,30 @@ async fn a_slack_webhook_gets_messages_without_signatures() {
     let test = webhooks::test(&world.system, &cast.di, made.webhook.id).await.unwrap();
     let detail = webhooks::delivery(&world.system, &cast.di, test.id).await.unwrap();
     assert!(detail.body.contains("No action needed"), "{}", detail.body);
+}
+
+#[tokio::test]
+async fn a_slack_message_names_an_own_action_in_its_words() {
+    let (world, cast) = world_with_cast().await;
+    let action =
+        ActionBody { key: "terraform.apply".into(), verb: "Apply Terraform plan to".into(), ..ActionBody::default() };
+    actions::create(&world.system, &cast.di, &action).await.unwrap();
+    let gate = PolicyBody { actions: vec![action.key.clone()], ..production_gate_body() };
+    let policy = policies::create(&world.system, &cast.di, &gate, None).await.unwrap();
+    let bind =
+        BindBody { policy: policy.id.to_string(), environment: Some("api/production".into()), ..BindBody::default() };
+    bindings::bind(&world.system, &cast.di, &bind, "", None).await.unwrap();
+    webhooks::create(&world.system, &cast.di, slack("#releases"), None).await.unwrap();
+    let body = OpenBody {
+        action: action.key,
+        target: TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None },
+        reason: "New database".into(),
+        ..OpenBody::default()
+    };
+    let number = requests::open(&world.system, &cast.el, body, None).await.unwrap().request.number;
+    let message: serde_json::Value = serde_json::from_str(&take(&world).await[0].body).unwrap();
+    let title = format!("#{number} needs approval: Apply Terraform plan to api / production");
+    assert_eq!(message["blocks"][0]["text"]["text"], title);
 }
 
 /// Which team a parcel tells of.

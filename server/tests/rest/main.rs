@@ -19,6 +19,7 @@ mod factors;
 mod gate;
 mod gated;
 mod idempotency;
+mod insights;
 mod journey;
 mod labels;
 mod lists;

@@ -163,6 +163,26 @@ async fn what_would_happen_is_told_with_every_reason() {
 }
 
 #[tokio::test]
+async fn a_simulation_names_an_own_action_and_applies_its_policy() {
+    let api = api().await;
+    let di = api.person("di").await;
+    api.post(&di, "/actions", json!({ "key": "terraform.apply", "name": "Terraform Rollout" })).await.expect(201);
+    let mut policy = light("Infrastructure");
+    policy["actions"] = json!(["terraform.apply"]);
+    api.bound(&di, policy).await;
+    let simulate = async |reviews: Value| {
+        let mut body = deployment(reviews);
+        body["action"] = json!("terraform.apply");
+        api.post(&di, "/simulations", body).await.expect(200)
+    };
+    let pending = simulate(json!([])).await;
+    assert_eq!(pending["actionName"], "Terraform Rollout");
+    assert_eq!(pending["says"], "approval required by Infrastructure");
+    let approved = simulate(json!([{ "by": "Bo", "verdict": "approve" }])).await;
+    assert_eq!(approved["state"], "approved");
+}
+
+#[tokio::test]
 async fn who_may_neither_ask_nor_manage_policies_may_not_simulate_and_tokens_need_a_scope() {
     let api = api().await;
     let el = api.person("el").await;

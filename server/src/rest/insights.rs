@@ -150,26 +150,23 @@ async fn list(
         (Some(requester), Some(approver)) => {
             Some(Part::Pair { requester: requester.into(), approver: approver.into() })
         }
-        (Some(_), None) => return Err(Problem::field("approver", "is required with `requester`")),
-        (None, Some(_)) => return Err(Problem::field("requester", "is required with `approver`")),
+        (Some(_), None) => return Err(Problem::field("approver", t!(problems.required_with, other = "requester"))),
+        (None, Some(_)) => return Err(Problem::field("requester", t!(problems.required_with, other = "approver"))),
         (None, None) => None,
     };
     let parts = [
-        filter.policy.map(|id| Part::Policy(id.into())),
-        filter.team.map(|id| Part::Team(id.into())),
-        filter.project.map(|id| Part::Project(id.into())),
-        filter.quick_approver.map(|id| Part::QuickApprover(id.into())),
-        pair,
-        filter.expired.then_some(Part::Expired),
+        ("policy", filter.policy.map(|id| Part::Policy(id.into()))),
+        ("team", filter.team.map(|id| Part::Team(id.into()))),
+        ("project", filter.project.map(|id| Part::Project(id.into()))),
+        ("quickApprover", filter.quick_approver.map(|id| Part::QuickApprover(id.into()))),
+        ("requester", pair),
+        ("expired", filter.expired.then_some(Part::Expired)),
     ];
-    let mut parts = parts.into_iter().flatten();
-    let part = parts.next();
-    if parts.next().is_some() {
-        return Err(Problem::field(
-            "policy",
-            "can't be combined with `team`, `project`, `quickApprover`, `requester` or `expired`",
-        ));
-    }
+    let mut given = parts.into_iter().filter_map(|(field, part)| Some((field, part?)));
+    let part = match (given.next(), given.next()) {
+        (Some((field, _)), Some((other, _))) => return Err(Problem::field(field, t!(problems.not_combined, other))),
+        (first, _) => first.map(|(_, part)| part),
+    };
     let wanted = RequestFilter { from: filter.from, until: filter.until, part, at_least: filter.at_least };
     let seek = seek(filter.after, filter.limit)?;
     Ok(Json(insights::requests(&system, &caller, &wanted, &seek).await?))

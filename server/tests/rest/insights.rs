@@ -35,5 +35,6 @@ async fn requests_are_filtered_by_expiry_or_by_requester_and_approver() {
         let refused = get(&format!("{given}={el}")).await.expect(422);
         assert_eq!(refused["errors"], json!([{ "field": missing, "message": format!("is required with `{given}`") }]));
     }
-    get(&format!("expired=true&requester={el}&approver={bo}")).await.expect(422);
+    let refused = get(&format!("expired=true&requester={el}&approver={bo}")).await.expect(422);
+    assert_eq!(refused["errors"], json!([{ "field": "requester", "message": "can't be combined with `expired`" }]));
 }

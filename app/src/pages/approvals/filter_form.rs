@@ -59,9 +59,8 @@ impl Choices {
         let accounts = self.service_accounts.iter().map(of_service_account);
         let members = [me].into_iter().chain(self.members.into_iter().map(member)).chain(accounts).collect();
         let states: Vec<Choice> = wanted.view.states().into_iter().map(state).collect();
-        // Insights link to an age. Without one, "Stale only" is enough.
         let age = |age: Age| Choice::new(age.word, age_range(age));
-        let ages: Vec<Choice> = if wanted.age.is_some() { Age::ALL.map(age).into() } else { Vec::new() };
+        let ages: Vec<Choice> = if wanted.view.is_pending() { Age::ALL.map(age).into() } else { Vec::new() };
         let fields = [
             (field::KIND, t!(inbox.type_label), t!(inbox.any_type), kinds),
             (field::PROJECT, t!(inbox.project_label), t!(inbox.any_project), projects),
@@ -153,4 +152,26 @@ fn active(wanted: &Wanted, fields: &[Field]) -> Vec<ActiveFilter> {
         ActiveFilter::new(label, wanted.without(name))
     };
     wanted.given().into_iter().map(filter).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::filters::View;
+    use super::*;
+
+    #[test]
+    fn tabs_of_pending_requests_offer_an_age() {
+        let offers_age = |view: View| {
+            let choices = Choices {
+                projects: Vec::new(),
+                clusters: Vec::new(),
+                policies: Vec::new(),
+                members: Vec::new(),
+                service_accounts: Vec::new(),
+            };
+            choices.fields(&Wanted { view, ..Wanted::default() }).iter().any(|one| one.name == field::AGE)
+        };
+        assert!([View::Waiting, View::Others, View::Pending].into_iter().all(offers_age));
+        assert!(![View::Mine, View::Decided].into_iter().any(offers_age));
+    }
 }

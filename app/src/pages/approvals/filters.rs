@@ -67,7 +67,7 @@ impl View {
     }
 
     /// Whether all of its requests are pending.
-    fn is_pending(self) -> bool {
+    pub fn is_pending(self) -> bool {
         matches!(self, Self::Waiting | Self::Others | Self::Pending)
     }
 

@@ -9,7 +9,7 @@ use service::insights::{Part, RequestFilter};
 use service::page::Seek;
 use words::view;
 
-use super::filters::in_words;
+use super::filters::{Wanted, in_words};
 use crate::components::insights::short;
 use crate::components::requests::visible::visible;
 use crate::kit::{Card, Cell, Column, Crumb, EmptyState, Glyph, PageHeader, Pagination, Row, Table};
@@ -19,8 +19,20 @@ use crate::session::{caller, system};
 use crate::{Refused, page};
 
 /// The fields of the address, in their order.
-const FIELDS: [&str; 10] =
-    ["from", "until", "policy", "team", "project", "quickApprover", "requester", "approver", "expired", "atLeast"];
+const FIELDS: [&str; 12] = [
+    "from",
+    "until",
+    "policy",
+    "team",
+    "project",
+    "quickApprover",
+    "requester",
+    "approver",
+    "expired",
+    "atLeast",
+    "periodFrom",
+    "periodUntil",
+];
 
 /// The texts that differ between lists of decided and of expired requests.
 #[derive(Clone, Copy)]
@@ -57,6 +69,8 @@ struct Decided {
     further: bool,
     filter: RequestFilter,
     span: Span,
+    /// The figures that the breadcrumb leads back to.
+    overview: Wanted,
     found: Page<DecidedView>,
 }
 
@@ -75,23 +89,25 @@ pub fn DecidedPage() -> impl IntoView {
             let seek = Seek { after: page::query("after"), limit: None };
             let found = service::insights::requests(&system()?, &caller().await?, &filter, &seek).await?;
             let further = seek.after.is_some();
-            Ok::<_, Refused>(Decided {
-                values: FIELDS.map(page::query),
-                further,
-                filter,
-                span: Span { from, until },
-                found,
-            })
+            let span = Span { from, until };
+            let overview = Wanted::of_span(whole_period().unwrap_or(span), today);
+            Ok::<_, Refused>(Decided { values: FIELDS.map(page::query), further, filter, span, overview, found })
         },
         show,
     )
 }
 
+fn value<T: std::str::FromStr>(name: &str) -> Option<T> {
+    page::query(name)?.parse().ok()
+}
+
+/// The period of the figures, if the list has only one of its days or weeks.
+fn whole_period() -> Option<Span> {
+    Some(Span { from: value("periodFrom")?, until: value("periodUntil")? })
+}
+
 /// What the address asks for. What means nothing does not narrow.
 fn read() -> RequestFilter {
-    fn value<T: std::str::FromStr>(name: &str) -> Option<T> {
-        page::query(name)?.parse().ok()
-    }
     let part = value("policy").map(Part::Policy).or_else(|| value("team").map(Part::Team));
     let part = part.or_else(|| value("project").map(Part::Project));
     let part = part.or_else(|| value("quickApprover").map(Part::QuickApprover));
@@ -101,7 +117,7 @@ fn read() -> RequestFilter {
 }
 
 fn show(data: Decided) -> impl IntoView {
-    let Decided { values, further, filter, span, found } = data;
+    let Decided { values, further, filter, span, overview, found } = data;
     let at = |after: Option<&str>| {
         let mut query: Vec<_> = FIELDS.into_iter().zip(values.iter().map(Option::as_deref)).collect();
         query.push(("after", after));
@@ -142,7 +158,7 @@ fn show(data: Decided) -> impl IntoView {
             <PageHeader
                 title=labels.title
                 description=describe(&filter, span)
-                breadcrumb=vec![Crumb::new(t!(insights.title), "/insights")]
+                breadcrumb=vec![Crumb::new(t!(insights.title), overview.page())]
             />
             <Card flush=true>{list}</Card>
             <Pagination newest older summary=t!(insights.requests, count) />

@@ -23,6 +23,12 @@ impl Wanted {
         Self { period, until }
     }
 
+    /// The figures that link to the requests of `span`: the period with exactly these days, or else the usual one.
+    pub fn of_span(span: Span, today: NaiveDate) -> Self {
+        let period = Period::ALL.into_iter().find(|period| period.until(span.until) == span).unwrap_or_default();
+        Self { period, until: (span.until < today).then_some(span.until) }
+    }
+
     /// The address of these figures below `path`.
     fn at(self, path: &str) -> String {
         let until = self.until.map(|day| day.to_string());
@@ -60,6 +66,11 @@ pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
     link("/insights/requests", &query)
 }
 
+/// The link to the requests of one day or week. It names the `whole` period, for the way back.
+pub fn step_requests(step: Span, whole: Span) -> String {
+    format!("{}&periodFrom={}&periodUntil={}", requests(step, None), whole.from, whole.until)
+}
+
 /// The link to the requests of one member that another one approved on some days.
 pub fn pair_requests(span: Span, requester: Uuid, approver: Uuid) -> String {
     format!("{}&requester={requester}&approver={approver}", requests(span, None))
@@ -91,6 +102,19 @@ mod tests {
         assert_eq!(earlier.export(), "/api/v1/insights/export?period=week&until=2026-12-15&bom=true");
         assert_eq!(earlier.latest().page(), "/insights?period=week");
         assert_eq!(Wanted::default().export(), "/api/v1/insights/export?bom=true");
+    }
+
+    #[test]
+    fn the_way_back_from_a_list_keeps_the_period() {
+        let today = day("2026-12-22");
+        let back = |span: Span| Wanted::of_span(span, today).page();
+        assert_eq!(back(Period::Month.until(today)), "/insights");
+        assert_eq!(back(Period::Quarter.until(today)), "/insights?period=quarter");
+        assert_eq!(back(Period::Week.until(day("2026-12-15"))), "/insights?period=week&until=2026-12-15");
+        assert_eq!(
+            step_requests(Period::Week.until(day("2026-12-15")), Period::Month.until(today)),
+            "/insights/requests?from=2026-12-09&until=2026-12-15&periodFrom=2026-11-25&periodUntil=2026-12-22"
+        );
     }
 
     #[test]

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use leptos_meta::Title;
 use words::view;
 
-use super::filters::{Wanted, in_words, requests};
+use super::filters::{Wanted, in_words, requests, step_requests};
 use super::signals::{BreakGlass, Patterns, Pending, Unused};
 use crate::components::insights::{Chart, GroupTable, Legend, Step, StepTable, short};
 use crate::kit::{Card, Disclosure, EmptyState, Glyph, LinkButton, Notice, PageHeader, Pagination, Stat, Tab, Tabs};
@@ -138,12 +138,12 @@ fn figures(view: &InsightsView, span: Span) -> AnyView {
 /// The charts with their table, and the same by policy, team and project.
 fn decisions(view: &InsightsView, span: Span) -> AnyView {
     let chart = |which: fn(&WaitsView) -> Option<LengthView>| {
-        view.steps.iter().map(|one| step(one, which(&one.waits))).collect::<Vec<_>>()
+        view.steps.iter().map(|one| step(one, which(&one.waits), span)).collect::<Vec<_>>()
     };
     let (reviews, decisions) = (chart(|waits| waits.first_review), chart(|waits| waits.decision));
     let table = view.steps.iter().map(|one| {
         let days = Span { from: one.from, until: one.until };
-        (in_words(days), requests(days, None), one.waits)
+        (in_words(days), step_requests(days, span), one.waits)
     });
     let table: Vec<_> = table.collect();
     let groups = |field: &'static str, groups: &[GroupView]| {
@@ -181,7 +181,7 @@ fn decisions(view: &InsightsView, span: Span) -> AnyView {
 }
 
 /// A column of a chart.
-fn step(one: &StepView, length: Option<LengthView>) -> Step {
+fn step(one: &StepView, length: Option<LengthView>, whole: Span) -> Step {
     let days = Span { from: one.from, until: one.until };
     let says = match length {
         Some(length) => t!(
@@ -193,7 +193,7 @@ fn step(one: &StepView, length: Option<LengthView>) -> Step {
         ),
         None => t!(insights.chart_step_empty, days = in_words(days)),
     };
-    Step { date: one.from.format("%-d %b").to_string(), says, href: requests(days, None), length }
+    Step { date: one.from.format("%-d %b").to_string(), says, href: step_requests(days, whole), length }
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use crate::break_glass::scene;
 use crate::inbox_plans::{plan, scans, sorts};
 use crate::support::{Cast, World, field, no, world_with_cast};
 use chrono::{Days, TimeDelta};
-use governance::ids::RequestId;
+use governance::ids::{RequestId, TemplateId};
 use governance::insights::{Age, Period};
 use governance::policy::PolicyBody;
 use governance::policy::draft::QuorumBody;
@@ -14,7 +14,7 @@ use governance::wire::insights::InsightsView;
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, QueryFilter, QueryTrait, Set};
-use service::insights::{self, Compared, Part, RequestFilter, upkeep};
+use service::insights::{self, Compared, NamedPart, Part, RequestFilter, upkeep};
 use service::page::Seek;
 use service::store::entities::insight_requests;
 use service::store::insights::{Place, Which, expired_part, pair_part, select_requests};
@@ -90,6 +90,24 @@ async fn waits_are_told_by_day_policy_team_and_project_and_lead_to_their_request
     assert_eq!(count(platform).await, 1);
     let earlier = noon().date_naive().checked_sub_days(Days::new(1));
     assert_eq!(count(RequestFilter { until: earlier, ..RequestFilter::default() }).await, 0);
+}
+
+#[tokio::test]
+async fn a_list_names_its_subject_also_if_that_is_gone() {
+    let (world, cast) = gated().await;
+    let light = TemplateId(month(&world, &cast.di).await.unused_policies[0].id);
+    let pair = Part::Pair { requester: cast.ana.member, approver: cast.bo.member };
+    for (part, expected) in [
+        (Part::Policy(light), NamedPart::Policy("Light".into())),
+        (Part::Policy(TemplateId(Uuid::nil())), NamedPart::Policy("a former policy".into())),
+        (Part::Team(cast.platform), NamedPart::Team("platform".into())),
+        (Part::Project(cast.api), NamedPart::Project("api".into())),
+        (pair, NamedPart::Pair { requester: "Ana".into(), approver: "Bo".into() }),
+    ] {
+        assert_eq!(insights::named_part(&world.system, &cast.di, part).await.unwrap(), expected);
+    }
+    let refused = insights::named_part(&world.system, &cast.el, pair).await;
+    assert_eq!(no(refused), "you need the permission audit.read for that");
 }
 
 #[tokio::test]

@@ -8,7 +8,7 @@ pub mod upkeep;
 
 pub use gauges::{Gauges, gauges};
 pub use recent::{Compared, Recent, recent};
-pub use requests::{Part, RequestFilter, requests};
+pub use requests::{NamedPart, Part, RequestFilter, named_part, requests};
 pub use table::{Table, table};
 
 use crate::store::insights::{self as stored, counting};

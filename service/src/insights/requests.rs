@@ -30,6 +30,17 @@ pub enum Part {
     Expired,
 }
 
+/// A [`Part`] with names in place of ids.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum NamedPart {
+    Policy(String),
+    Team(String),
+    Project(String),
+    QuickApprover(String),
+    Pair { requester: String, approver: String },
+    Expired,
+}
+
 /// What to look for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RequestFilter {
@@ -88,4 +99,32 @@ pub async fn requests(
         })
     };
     Ok(Page { items: found.into_iter().filter_map(view).collect(), next })
+}
+
+/// The names of a part, as the figures show them, also if it was deleted. Needs `audit.read`.
+///
+/// # Errors
+/// A missing permission.
+pub async fn named_part(system: &System, caller: &Caller, part: Part) -> Result<NamedPart, Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::AuditRead).await?;
+    let facts = facts::load(&tx, caller.organization).await?;
+    let roster = &facts.roster;
+    Ok(match part {
+        Part::Policy(id) => {
+            let names = stored::policy_names(&tx, caller.organization, [id]).await?;
+            NamedPart::Policy(names.get(&id).map_or(t!(insights.former_policy), String::as_str).to_owned())
+        }
+        Part::Team(id) => NamedPart::Team(roster.team_name(id).to_owned()),
+        Part::Project(id) => {
+            let names = stored::project_names(&tx, caller.organization, [id]).await?;
+            NamedPart::Project(names.get(&id).map_or(t!(insights.former_project), String::as_str).to_owned())
+        }
+        Part::QuickApprover(id) => NamedPart::QuickApprover(roster.member_name(id).to_owned()),
+        Part::Pair { requester, approver } => NamedPart::Pair {
+            requester: roster.member_name(requester).to_owned(),
+            approver: roster.member_name(approver).to_owned(),
+        },
+        Part::Expired => NamedPart::Expired,
+    })
 }

@@ -5,7 +5,7 @@ use governance::wire::Page;
 use governance::wire::insights::DecidedView;
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::insights::{Part, RequestFilter};
+use service::insights::{NamedPart, Part, RequestFilter};
 use service::page::Seek;
 use words::view;
 
@@ -68,6 +68,7 @@ struct Decided {
     /// Whether this is not the start of the list.
     further: bool,
     filter: RequestFilter,
+    subject: Option<NamedPart>,
     span: Span,
     /// The figures that the breadcrumb leads back to.
     overview: Wanted,
@@ -87,11 +88,24 @@ pub fn DecidedPage() -> impl IntoView {
             let from = filter.from.filter(|from| *from <= until).unwrap_or(Period::Month.until(until).from);
             let filter = RequestFilter { from: Some(from), until: Some(until), ..filter };
             let seek = Seek { after: page::query("after"), limit: None };
-            let found = service::insights::requests(&system()?, &caller().await?, &filter, &seek).await?;
+            let (system, caller) = (system()?, caller().await?);
+            let found = service::insights::requests(&system, &caller, &filter, &seek).await?;
+            let subject = match filter.part {
+                Some(part) => Some(service::insights::named_part(&system, &caller, part).await?),
+                None => None,
+            };
             let further = seek.after.is_some();
             let span = Span { from, until };
             let overview = Wanted::of_span(whole_period().unwrap_or(span), today);
-            Ok::<_, Refused>(Decided { values: FIELDS.map(page::query), further, filter, span, overview, found })
+            Ok::<_, Refused>(Decided {
+                values: FIELDS.map(page::query),
+                further,
+                filter,
+                subject,
+                span,
+                overview,
+                found,
+            })
         },
         show,
     )
@@ -117,7 +131,7 @@ fn read() -> RequestFilter {
 }
 
 fn show(data: Decided) -> impl IntoView {
-    let Decided { values, further, filter, span, overview, found } = data;
+    let Decided { values, further, filter, subject, span, overview, found } = data;
     let at = |after: Option<&str>| {
         let mut query: Vec<_> = FIELDS.into_iter().zip(values.iter().map(Option::as_deref)).collect();
         query.push(("after", after));
@@ -157,7 +171,7 @@ fn show(data: Decided) -> impl IntoView {
         <div class="page">
             <PageHeader
                 title=labels.title
-                description=describe(&filter, span)
+                description=describe(subject.as_ref(), filter.at_least, span)
                 breadcrumb=vec![Crumb::new(t!(insights.title), overview.page())]
             />
             <Card flush=true>{list}</Card>
@@ -167,17 +181,21 @@ fn show(data: Decided) -> impl IntoView {
 }
 
 /// Which requests these are, in words.
-fn describe(filter: &RequestFilter, span: Span) -> String {
-    let whose = match filter.part {
+fn describe(subject: Option<&NamedPart>, at_least: Option<u64>, span: Span) -> String {
+    let whose = match subject {
         None => String::new(),
-        Some(Part::Policy(_)) => t!(insights.only_policy).to_owned(),
-        Some(Part::Team(_)) => t!(insights.only_team).to_owned(),
-        Some(Part::Project(_)) => t!(insights.only_project).to_owned(),
-        Some(Part::QuickApprover(_)) => t!(insights.only_quick, seconds = QUICK_SECONDS),
-        Some(Part::Pair { .. }) => t!(insights.only_pair).to_owned(),
-        Some(Part::Expired) => t!(insights.only_expired).to_owned(),
+        Some(NamedPart::Policy(name)) => t!(insights.only_policy, policy = visible(name).0),
+        Some(NamedPart::Team(name)) => t!(insights.only_team, team = visible(name).0),
+        Some(NamedPart::Project(name)) => t!(insights.only_project, project = visible(name).0),
+        Some(NamedPart::QuickApprover(name)) => {
+            t!(insights.only_quick, approver = visible(name).0, seconds = QUICK_SECONDS)
+        }
+        Some(NamedPart::Pair { requester, approver }) => {
+            t!(insights.only_pair, requester = visible(requester).0, approver = visible(approver).0)
+        }
+        Some(NamedPart::Expired) => t!(insights.only_expired).to_owned(),
     };
-    let slow = filter.at_least.map(|seconds| t!(insights.after_waiting, length = short(seconds)));
+    let slow = at_least.map(|seconds| t!(insights.after_waiting, length = short(seconds)));
     format!("{}{whose}{}", in_words(span), slow.unwrap_or_default())
 }
 
@@ -191,5 +209,19 @@ fn row(request: DecidedView, review: &'static str, labels: Labels) -> impl IntoV
             <Cell label=review number=true>{request.review_seconds.map_or_else(|| "–".to_owned(), short)}</Cell>
             <Cell label=labels.wait number=true>{short(request.decision_seconds)}</Cell>
         </Row>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_description_names_the_subject() {
+        let span = Period::Week.until("2026-12-07".parse().unwrap());
+        let pair = NamedPart::Pair { requester: "Ana".into(), approver: "Bo".into() };
+        assert_eq!(describe(Some(&pair), None, span), "1 Dec 2026 to 7 Dec 2026, requested by Ana and approved by Bo");
+        let team = NamedPart::Team("SRE".into());
+        assert_eq!(describe(Some(&team), None, span), "1 Dec 2026 to 7 Dec 2026, reviewed by members of SRE");
     }
 }

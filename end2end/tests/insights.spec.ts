@@ -26,6 +26,9 @@ test("a decision counts within seconds, and each figure leads to its requests", 
 
   await decided.click();
   await expect(owner.getByRole("heading", { level: 1 })).toHaveText("Decided requests");
+  for (const name of ["Time to first review", "Time to decision"]) {
+    await expect(main(owner).getByRole("columnheader", { name })).toBeVisible();
+  }
   await main(owner).getByRole("link", { name: new RegExp(`^#${number} `) }).click();
   await expect(owner).toHaveURL(new RegExp(`/approvals/${id}$`));
   expect((await bo.goto("/insights"))?.status(), "Bo can't read the audit log").toBe(403);

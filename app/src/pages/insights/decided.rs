@@ -51,7 +51,7 @@ const DECIDED: Labels = Labels {
     empty_title: t!(insights.no_decided_title),
     empty_text: t!(insights.no_decided_text),
     day: t!(insights.decided_column),
-    wait: t!(insights.decision_column),
+    wait: t!(insights.time_to_decision),
 };
 
 const EXPIRED: Labels = Labels {
@@ -140,9 +140,9 @@ fn show(data: Decided) -> impl IntoView {
     let newest = further.then(|| at(None));
     let older = found.next.as_deref().map(|next| at(Some(next)));
     let review = if matches!(filter.part, Some(Part::QuickApprover(_))) {
-        t!(insights.approval_column)
+        t!(insights.time_to_approval)
     } else {
-        t!(insights.first_review_column)
+        t!(insights.time_to_first_review)
     };
     let labels = if filter.part == Some(Part::Expired) { EXPIRED } else { DECIDED };
     let count = found.items.len();

@@ -9,7 +9,7 @@ use app::components::requests::execution::OutcomeCard;
 use app::components::requests::foreseen::ForeseenView;
 use app::components::requests::policies::PoliciesCard;
 use app::components::requests::row::RequestRow;
-use app::components::requests::standing::Standing;
+use app::components::requests::standing::{ApprovalsLine, Standing};
 use app::components::requests::upcoming::UpcomingLine;
 use app::form::Filled;
 use app::moment::Moment;
@@ -23,7 +23,7 @@ use governance::samples::{ANA, BO, DI, EL, SRE, facts, noon, request_input};
 use governance::wire::Ref;
 use governance::wire::delegations::Absence;
 use governance::wire::events::EventView;
-use governance::wire::requests::{PolicyProgress, RequestView, UncountedApproval, UpcomingView, Viewer};
+use governance::wire::requests::{PolicyProgress, RequestRef, RequestView, UncountedApproval, UpcomingView, Viewer};
 use governance::{Gate, Payload, Request, Violation};
 use leptos::prelude::*;
 use proptest::prelude::{prop_assert, prop_assert_eq, proptest};
@@ -138,6 +138,20 @@ fn a_policy_that_nobody_can_satisfy_says_so() {
     let request = RequestView::of(&request, None, &facts, viewer, "", moment().now);
     let card = html(|| view! { <PoliciesCard policies=request.policies observed=request.observed pending=true /> });
     assert!(card.contains("Not enough people can approve this: needs 1 more member of data"), "{card}");
+}
+
+#[test]
+fn a_replaced_request_with_all_its_approvals_says_what_it_needs() {
+    let says = |satisfied: bool, replaced: bool| {
+        let mut request = seen_by(ANA, &[BO]);
+        request.superseded_by = replaced.then_some(RequestRef { id: request.id, number: 43 });
+        for policy in &mut request.policies {
+            policy.satisfied = satisfied;
+        }
+        html(|| view! { <ApprovalsLine request /> }).contains("needs a new approval")
+    };
+    assert!(says(true, true));
+    assert!(!says(false, true) && !says(true, false));
 }
 
 #[test]

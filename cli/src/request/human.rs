@@ -48,7 +48,7 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
     }
     request.policies.iter().try_for_each(|policy| print_policy(policy, out))?;
     request.reviews.iter().try_for_each(|review| print_review(review, out))?;
-    if let Some(finish) = &request.finish {
+    if let Some(finish) = request.finish.as_ref().filter(|finish| !finish.members.is_empty()) {
         writeln!(out, "  {}", t!(requests.can_be_approved_by, approvers = harmless(&finish.says)))?;
     }
     if let Some(says) = not_covered(request) {

@@ -40,6 +40,7 @@ impl Run<'_> {
     fn opened(&mut self, request: RequestView) {
         let RequestView { number, url, action, target, finish, state, .. } = &request;
         self.progress.say(&t!(run.opened, number, action, target = harmless(&target.name), BOLD, url));
+        let finish = finish.as_ref().filter(|finish| !finish.members.is_empty());
         if let (StateName::Pending, Some(finish)) = (state, finish) {
             self.progress.say(&t!(requests.can_be_approved_by, approvers = harmless(&finish.says)));
         }

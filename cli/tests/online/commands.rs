@@ -53,6 +53,19 @@ fn a_request_is_found_by_its_number_its_id_and_its_address() {
 }
 
 #[test]
+fn a_request_that_lacks_no_approval_names_no_approvers() {
+    let show = |view: Value| {
+        let stub = Stub::new(move |_| Reply::json("200 OK", view.clone()));
+        Place::new().countersign(&stub, &["request", "show", ID]).done().expect(0, &[]).out
+    };
+    let mut view = request();
+    assert!(show(view.clone()).contains("can be approved by Ana and Bo"));
+    view["finish"] = json!({ "says": "", "members": [], "proven": true });
+    let out = show(view);
+    assert!(!out.contains("can be approved by"), "{out}");
+}
+
+#[test]
 fn who_waits_for_a_request_hears_what_it_comes_to() {
     for (state, status) in [("approved", 0), ("rejected", 10), ("expired", 11), ("cancelled", 12)] {
         let gate = Gate::comes_to(state);

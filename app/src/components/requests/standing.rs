@@ -110,6 +110,7 @@ pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
             view! { <span class="approved-by"><bdi>{name}</bdi> <Icon glyph=Glyph::Check /><VisuallyHidden>{t!(request.approved_label)}</VisuallyHidden></span> }
         })
         .collect();
+    let held_back = request.superseded_by.is_some() && request.policies.iter().all(|policy| policy.satisfied);
     Standing::of(&request).map(|Standing { done, total, brief, .. }| {
         let says = t!(request.approvals_progress, done, count = total);
         view! {
@@ -119,6 +120,7 @@ pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
                 {approved}
                 {(!brief.is_empty()).then(|| view! { <span class="needs text-muted">{brief}</span> })}
             </p>
+            {held_back.then(|| view! { <p class="text-sm text-muted">{t!(request.satisfied_but_replaced)}</p> })}
         }
     })
 }

@@ -151,6 +151,16 @@ test("an owner alone takes the example for off-hours back at any hour", async ({
   await expectNotice(owner, "Unbound.");
 });
 
+test("the editor keeps the title of its question about a lock-out", async ({ owner, visit, islands }) => {
+  await visit(owner, "/approval-policies/new?preset=off-hours-change-gate");
+  await protects(owner).selectOption({ label: "Every action, including break-glass and policy changes" });
+  await owner.getByRole("button", { name: "Create policy" }).click();
+  await expect(field(owner, "Type “I understand” to do it anyway")).toBeVisible();
+  await islands(owner);
+  await field(owner, "Description").fill("Covers everything.");
+  await expect(main(owner)).toContainText("This could lock you out");
+});
+
 test("a policy that would lock its owner out is bound only after that is typed", async ({ rest, owner, visit, axe }) => {
   const { id } = await rest.post("/approval-policies", EVERYTHING);
   await visit(owner, `/approval-policies/${id}`);

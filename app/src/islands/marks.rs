@@ -18,7 +18,7 @@ pub(super) const SAMPLE: &str = "field-error-sample";
 
 /// Which fields may be complained of.
 pub(super) struct Marks {
-    /// The selector of what is above the form's fields and tells of all of them.
+    /// The selector of the list of errors above the form's fields. Other notices there aren't alerts.
     summary: String,
     /// Those that the server complained of.
     told: BTreeSet<&'static str>,
@@ -33,7 +33,7 @@ impl Marks {
     pub(super) fn new(form: &str, first: &FieldErrors) -> Self {
         let told = LABELS.map(|(field, _)| field).into_iter().filter(|field| line(field).is_some()).collect();
         let known = first.0.iter().map(|error| error.field.clone()).collect();
-        Self { summary: format!("form#{form} > .notice"), told, known, touched: BTreeSet::new() }
+        Self { summary: format!("form#{form} > .notice[role=alert]"), told, known, touched: BTreeSet::new() }
     }
 
     /// Notes that the control of this name is being filled in. Nobody is told of half of what they write, so a field

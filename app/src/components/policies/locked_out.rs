@@ -34,6 +34,7 @@ pub fn LockedOut(
         view! {
             <Notice tone=Tone::Warn live=true title=t!(policies.lockout_title)>
                 <ul>{stuck}</ul>
+                <p>{t!(policies.lockout_requester)}</p>
                 <p>{t!(policies.lockout_advice)}</p>
             </Notice>
             <input type="hidden" name="confirmed" value=seen />
@@ -111,6 +112,8 @@ mod tests {
         let asked = html(refused(&[("mode", "enforce")]));
         assert!(asked.contains("No one could start break-glass until more people can approve"), "{asked}");
         assert!(asked.contains(r#"name="understood""#) && !asked.contains("aria-invalid"), "{asked}");
+        assert!(asked.contains("unless the policy lets requesters approve"), "{asked}");
+        assert!(!asked.contains(r#"role="alert""#), "the editor takes an alert for its list of errors: {asked}");
         assert!(asked.contains("autofocus"), "the question takes the focus: {asked}");
         assert!(!html(Filled::default()).contains("understood"));
         assert_eq!(understood(seen, " i understand "), seen);

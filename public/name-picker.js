@@ -94,14 +94,15 @@ class NamePicker extends HTMLElement {
    */
   #offer(open) {
     this.#open = open;
-    this.#found = open ? this.#search() : [];
+    const { shown, count } = open ? this.#search() : { shown: [], count: 0 };
+    this.#found = shown;
     this.#list.replaceChildren(...this.#found.map(option));
     if (this.#found.length > 0) this.#field.after(this.#list);
     else this.#list.remove();
     this.#choose(0);
     if (!open || this.#typed === "") return;
     const { saysFound = "", saysNone = "" } = this.dataset;
-    this.#say(this.#found.length === 0 ? saysNone : saysFound.replaceAll("{count}", String(this.#found.length)));
+    this.#say(count === 0 ? saysNone : saysFound.replaceAll("{count}", String(count)));
   }
 
   /**
@@ -136,7 +137,10 @@ class NamePicker extends HTMLElement {
     return this.#known;
   }
 
-  /** Those that fit what is typed and aren't picked yet. Names that begin with it come first. */
+  /**
+   * Those that fit what is typed and aren't picked yet. Names that begin with it come first.
+   * @returns {{ shown: Offer[], count: number }} The first of them, and how many there are in all.
+   */
   #search() {
     const typed = this.#typed.trim();
     const wanted = key(typed);
@@ -147,7 +151,7 @@ class NamePicker extends HTMLElement {
     const unknown = this.getAttribute("unknown");
     const isKnown = [...picked, ...found.map(({ label }) => label)].some((name) => key(name) === wanted);
     if (unknown !== null && typed !== "" && !isKnown) found.push({ value: typed, label: typed, detail: unknown, keys: [] });
-    return found;
+    return { shown: found, count: found.length + Math.max(fits.length - MOST, 0) };
   }
 
   /** @param {number} place */

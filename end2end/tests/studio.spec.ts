@@ -84,6 +84,15 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
 /** So many that they are searched for. */
 const TEAMS = ["SRE", "platform", "payments", "mobile", "data", "web", "search", "identity", "billing", "growth", "support", "infra", "tools"];
 
+test("the picker announces all matches, not only those that it shows", async ({ rest, owner, visit }) => {
+  for (let number = 1; number <= 32; number++) await rest.post("/teams", { name: `squad-${number}`, members: [] });
+  const legend = "One from each of these teams";
+  await visit(owner, "/approval-policies/new");
+  await picker(owner, legend).pressSequentially("squad");
+  await expect(choices(owner, legend).getByRole("option")).toHaveCount(30);
+  await expect(choices(owner, legend).getByText("32 found")).toBeAttached();
+});
+
 test("many teams are searched for", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
   const legend = "One from each of these teams";

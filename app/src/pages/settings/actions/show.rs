@@ -15,7 +15,8 @@ use crate::components::settings::actions::{ACTION_FORM, ACTION_LABELS, ActionFie
 use crate::components::settings::{Chips, Destructive, Section, SettingsFrame};
 use crate::form::Typed;
 use crate::kit::{
-    Badge, Button, Card, Code, CodeBlock, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Notice, Variant,
+    Badge, Button, Card, Code, CodeBlock, CopyButton, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Notice,
+    Variant,
 };
 use crate::server_functions::actions::{ArchiveAction, RestoreAction, UpdateAction};
 use crate::session::{Viewer, system, viewer};
@@ -125,9 +126,13 @@ fn pipeline(action: &ActionView) -> impl IntoView + use<> {
     let payload = if action.payload_schema.is_some() { "payload.json" } else { "change.txt" };
     let text =
         format!("countersign run --action {}{target} \\\n  --reason 'Why' --payload {payload} -- ./run.sh", action.key);
+    let command = text.clone();
     view! {
         <Card title=t!(own_actions.pipeline_title) description=t!(own_actions.pipeline_description)>
-            <CodeBlock text label=t!(own_actions.pipeline_example) />
+            <div class="grid gap-2">
+                <CodeBlock text label=t!(own_actions.pipeline_example) />
+                <div class="actions"><CopyButton text=command label=t!(own_actions.copy_command).to_owned() /></div>
+            </div>
         </Card>
     }
 }

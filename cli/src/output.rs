@@ -44,15 +44,17 @@ pub fn thousands(number: u64) -> String {
     text
 }
 
-/// "45 s", "1 min 5 s", "2 h 3 min", "6 d 23 h": the two largest units.
+/// "45 s", "1 min 5 s", "2 h 3 min", "6 d 23 h": the two largest units, without the second if it is 0.
 pub fn span(time: Duration) -> String {
     let seconds = time.as_secs();
-    let (minutes, hours, days) = (seconds / 60, seconds / 3600, seconds / 86_400);
-    match () {
-        () if days > 0 => t!(common.days_hours, days, hours = hours % 24),
-        () if hours > 0 => t!(common.hours_minutes, hours, minutes = minutes % 60),
-        () if minutes > 0 => t!(common.minutes_seconds, minutes, seconds = seconds % 60),
-        () => t!(common.seconds, seconds),
+    match (seconds / 86_400, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60) {
+        (0, 0, 0, seconds) => t!(common.seconds, seconds),
+        (0, 0, minutes, 0) => t!(common.minutes, minutes),
+        (0, 0, minutes, seconds) => t!(common.minutes_seconds, minutes, seconds),
+        (0, hours, 0, _) => t!(common.hours, hours),
+        (0, hours, minutes, _) => t!(common.hours_minutes, hours, minutes),
+        (days, 0, _, _) => t!(common.days, days),
+        (days, hours, _, _) => t!(common.days_hours, days, hours),
     }
 }
 
@@ -118,8 +120,8 @@ mod tests {
 
     #[test]
     fn a_time_is_told_in_its_two_largest_units() {
-        let texts = [0, 45, 65, 7_380, 86_400, 601_200].map(|seconds| span(Duration::from_secs(seconds)));
-        assert_eq!(texts, ["0 s", "45 s", "1 min 5 s", "2 h 3 min", "1 d 0 h", "6 d 23 h"]);
+        let texts = [0, 45, 60, 65, 7_205, 7_380, 86_400, 601_200].map(|seconds| span(Duration::from_secs(seconds)));
+        assert_eq!(texts, ["0 s", "45 s", "1 min", "1 min 5 s", "2 h", "2 h 3 min", "1 d", "6 d 23 h"]);
     }
 
     #[test]

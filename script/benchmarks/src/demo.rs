@@ -48,7 +48,7 @@ impl Demo {
             let email = format!("{person}@northwind.example");
             people.insert(person, client.sign_in(&email, "northwind-demo").await?);
         }
-        let environment = protect(&mut client, &people["marcus"]).await?;
+        let environment = protect(&mut client, &people["marcus"], [&people["priya"], &people["sofia"]]).await?;
         let members = json_of(&client.get("/api/v1/members?limit=1", Some(&people["marcus"])).await?)?;
         let mut demo = Self {
             program: program.to_owned(),
@@ -115,10 +115,17 @@ pub fn id_of(answer: &Answer) -> Result<String> {
 
 /// Creates the environments and binds the demo's Production Deploy Gate to them. Unbinds the policy that applies at
 /// night and on weekends alone, so that the time of day changes nothing. Gives the id of the first environment.
-async fn protect(client: &mut Client, admin: &Caller) -> Result<String> {
+async fn protect(client: &mut Client, admin: &Caller, approvers: [&Caller; 2]) -> Result<String> {
     let bindings = json_of(&client.get("/api/v1/policy-bindings?limit=200", Some(admin)).await?)?;
     let at_night = binding(&bindings, "Off-Hours Change Gate")?["id"].as_str().unwrap_or_default();
-    client.delete(&format!("/api/v1/policy-bindings/{at_night}?reason=Measuring"), Some(admin)).await?;
+    let unbound = client.delete(&format!("/api/v1/policy-bindings/{at_night}?reason=Measuring"), Some(admin)).await?;
+    // In the demo of 0.1.0, policies protect their bindings.
+    if let Some(request) = json_of(&unbound).ok().filter(|answer| answer["outcome"] == "pending") {
+        let path = format!("/api/v1/requests/{}/reviews", request["request"].as_str().unwrap_or_default());
+        for approver in approvers {
+            client.post(&path, Some(approver), &json!({ "verdict": "approve", "comment": "Measuring" })).await?;
+        }
+    }
 
     let policy = &binding(&bindings, "Production Deploy Gate")?["policy"]["id"];
     let mut first = None;

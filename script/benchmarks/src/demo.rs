@@ -70,6 +70,8 @@ impl Demo {
         }
         drop(client);
         server.stop()?;
+        // Release 0.1.0 leaves its last writes in SQLite's log, which isn't copied.
+        rusqlite::Connection::open(&demo.database)?.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
         Ok(demo)
     }
 

@@ -47,7 +47,7 @@ release() {
   fi
   local started
   started="$(mktemp)"
-  [ -x "$RELEASE/server" ] || say "  The first release build takes about 10 minutes on two cores."
+  [ -x "$RELEASE/server" ] || say "  The first release build takes about 20 minutes on two cores."
   # It builds the site first, and server/build.rs then puts that into the server.
   step "Building the release" in_root env COUNTERSIGN_SITE="$ROOT/target/site" cargo leptos build --release --precompress
   rm -rf "$RELEASE.new"

@@ -46,6 +46,28 @@ async fn a_commit_that_fails_fails_for_all_who_share_it() {
     assert!(has_team(&world, &cast, "first").await);
 }
 
+#[tokio::test]
+async fn a_writer_that_gives_up_undoes_its_own_part_and_no_other() {
+    let (world, cast) = world_with_cast().await;
+    // PostgreSQL's writers share nothing.
+    if !world.database.url.starts_with("sqlite") {
+        return;
+    }
+    add_team(&world, &cast, "team").await.unwrap();
+    let write = async |letter: char, keep: bool| {
+        let tx = world.system.store.write().await.unwrap();
+        let rename = format!("UPDATE teams SET name = name || '{letter}' WHERE name LIKE 'team%'");
+        tx.execute_unprepared(&rename).await.unwrap();
+        if keep {
+            tx.commit().await.unwrap();
+        }
+    };
+    // All queue before the first is done.
+    let turns = [('a', false), ('b', true), ('c', true), ('d', false), ('e', false), ('f', true), ('g', false)];
+    join_all(turns.map(|(letter, keep)| write(letter, keep))).await;
+    assert!(has_team(&world, &cast, "teambcf").await);
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn callers_who_go_away_hold_nobody_up_and_undo_nothing_of_others() {
     let (world, cast) = world_with_cast().await;

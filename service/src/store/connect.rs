@@ -3,7 +3,7 @@
 use super::facts::FactsCache;
 use super::turns::{Earlier, Turns};
 use super::tx::Purpose;
-use super::{Changes, Outage, Statements, Tx, quorums, texts, unfinished};
+use super::{Changes, Outage, Statements, Tx, outage, quorums, texts, unfinished};
 use crate::Error;
 use sea_orm::sqlx::Connection;
 use sea_orm::{
@@ -130,7 +130,7 @@ impl Store {
         };
         let begin = self.begin(options);
         if !self.is_sqlite() {
-            return Ok(Tx::new(Statements::InTransaction(begin.await?), Purpose::Write(None), self));
+            return Ok(Tx::new(Statements::InTransaction(begin.await?.into()), Purpose::Write(None), self));
         }
         let (transaction, turn) = self.turns.next(earlier, &self.changes, begin).await?;
         Ok(Tx::new(Statements::InTransaction(transaction), Purpose::Write(Some(turn)), self))
@@ -172,7 +172,7 @@ impl Store {
                 sqlite_transaction_mode: None,
             }
         };
-        Ok(Tx::new(Statements::InTransaction(self.begin(options).await?), Purpose::Read, self))
+        Ok(Tx::new(Statements::InTransaction(self.begin(options).await?.into()), Purpose::Read, self))
     }
 
     /// The same for one page: all that it reads is read in one transaction, which ends with it, or when it writes. Where
@@ -183,15 +183,8 @@ impl Store {
         Self { page: (!self.in_memory).then(Arc::default), ..self.clone() }
     }
 
-    /// Begins a transaction. A connection can break after it was last looked at; since nothing has happened yet, another
-    /// one is taken.
     async fn begin(&self, options: TransactionOptions) -> Result<DatabaseTransaction, DbErr> {
-        match self.database.begin_with_options(options).await {
-            Err(error @ DbErr::Query(_)) if Outage::of(&error) == Some(Outage::Away) => {
-                self.database.begin_with_options(options).await
-            }
-            other => other,
-        }
+        outage::again_if_broken(|| self.database.begin_with_options(options)).await
     }
 
     /// Writes a copy of a SQLite database to `path`, consistent while others write.

@@ -87,11 +87,23 @@ impl Outage {
 /// because an error doesn't know its store; [`Store::has_room`] looks for itself.
 static FULL: AtomicBool = AtomicBool::new(false);
 
-/// The outage that ended a transaction of SQLite before this error: its savepoint is gone, and only a full or a failing
-/// disk does that. It was met by another writer within the same transaction.
+/// The outage that ended a transaction of SQLite before this error: the transaction is gone with its savepoint, and only a
+/// full or a failing disk does that. It was met by another writer within the same transaction.
 pub(super) fn before(error: &DbErr) -> Option<Outage> {
-    let gone = code(error).as_deref() == Some("1") && error.to_string().contains("no such savepoint");
+    let says = |words: &str| error.to_string().contains(words);
+    let gone = code(error).as_deref() == Some("1") && (says("no such savepoint") || says("no transaction is active"));
     gone.then(|| if FULL.load(Ordering::Relaxed) { Outage::Full } else { Outage::Away })
+}
+
+/// Does something that changes nothing, and once more if its connection had just broken: the pool then gives another one.
+pub(super) async fn again_if_broken<T, F>(attempt: impl Fn() -> F) -> Result<T, DbErr>
+where
+    F: Future<Output = Result<T, DbErr>>,
+{
+    match attempt().await {
+        Err(error @ DbErr::Query(_)) if Outage::of(&error) == Some(Outage::Away) => attempt().await,
+        other => other,
+    }
 }
 
 /// The error that callers are given, and a line in the log that says what the database said.
@@ -147,6 +159,25 @@ impl Store {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::cell::Cell;
+    use std::io::ErrorKind;
+
+    #[tokio::test]
+    async fn only_a_broken_connection_is_tried_again_and_only_once() {
+        let attempts = async |failures: u32, cause: fn() -> SqlxError| {
+            let count = Cell::new(0);
+            let attempt = || async {
+                count.set(count.get() + 1);
+                if count.get() > failures { Ok(()) } else { Err(DbErr::Query(RuntimeErr::SqlxError(cause().into()))) }
+            };
+            (again_if_broken(attempt).await.is_ok(), count.get())
+        };
+        let broken = || SqlxError::Io(ErrorKind::BrokenPipe.into());
+        assert_eq!(attempts(0, broken).await, (true, 1));
+        assert_eq!(attempts(1, broken).await, (true, 2));
+        assert_eq!(attempts(2, broken).await, (false, 2));
+        assert_eq!(attempts(1, || SqlxError::RowNotFound).await, (false, 1));
+    }
 
     #[test]
     fn the_databases_codes_tell_what_kind_of_outage_it_is() {

@@ -1,16 +1,18 @@
 //! Where the statements of a [`Tx`](super::Tx) go.
 
-use super::Outage;
+use super::outage::again_if_broken;
 use async_trait::async_trait;
 use sea_orm::{
     ConnectionTrait, DatabaseBackend, DatabaseConnection, DatabaseTransaction, DbErr, ExecResult, QueryResult,
     Statement,
 };
+use std::sync::Arc;
 
 /// Sends statements to the database.
 #[derive(Debug)]
 pub enum Statements {
-    InTransaction(DatabaseTransaction),
+    /// Writers of SQLite share theirs.
+    InTransaction(Arc<DatabaseTransaction>),
     /// Each on its own. Refuses writes.
     Single(DatabaseConnection),
 }
@@ -73,10 +75,7 @@ where
     if statement.db_backend == DatabaseBackend::Sqlite {
         return send(statement).await;
     }
-    match send(statement.clone()).await {
-        Err(error @ DbErr::Query(_)) if Outage::of(&error) == Some(Outage::Away) => send(statement).await,
-        other => other,
-    }
+    again_if_broken(|| send(statement.clone())).await
 }
 
 fn no_transaction() -> DbErr {

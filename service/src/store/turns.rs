@@ -8,7 +8,7 @@
 use super::{Changes, Outage, outage};
 use crate::Error;
 use governance::ids::OrganizationId;
-use sea_orm::{DatabaseTransaction, DbErr, TransactionTrait};
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,6 +17,11 @@ use tokio::sync::{Mutex, OwnedMutexGuard, oneshot};
 /// How many writers share a commit at most, so that the first of them does not wait for too long.
 const TOGETHER: usize = 64;
 
+// The savepoint of a writer lasts until the next one begins, so that a turn costs one exchange with SQLite.
+const FIRST_TURN: &str = "SAVEPOINT turn";
+const NEXT_TURN: &str = "RELEASE turn; SAVEPOINT turn";
+const UNDO_TURN: &str = "ROLLBACK TO turn";
+
 /// Who writes next; cheap to clone. The lock is fair: writers have their turns in the order in which they came.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Turns(Arc<Mutex<Option<Shared>>>);
@@ -24,14 +29,15 @@ pub(super) struct Turns(Arc<Mutex<Option<Shared>>>);
 /// A transaction that writers share.
 #[derive(Debug)]
 struct Shared {
-    transaction: DatabaseTransaction,
+    /// Besides this, only the writer whose turn it is holds it.
+    transaction: Arc<DatabaseTransaction>,
     /// Those who are told what became of it.
     waiting: Vec<oneshot::Sender<Kept>>,
     /// The organizations of which there is something new to see.
     changed: BTreeSet<OrganizationId>,
-    /// Nobody else may write into it. A writer that gave up may have met an error that ended the whole transaction, and
-    /// only its commit tells.
-    closed: bool,
+    /// The last writer gave up, so its part is still to be undone. No one else may write into it: that writer may have met an
+    /// error that ended the whole transaction.
+    given_up: bool,
 }
 
 impl Shared {
@@ -80,7 +86,7 @@ pub(super) enum Earlier {
     Committed,
 }
 
-/// One writer's turn. Dropped before [`Turn::end`], nothing of it happened: its own transaction is dropped first.
+/// One writer's turn. Dropped before [`Turn::end`], nothing of it happened.
 #[derive(Debug)]
 pub(super) struct Turn {
     turns: Turns,
@@ -92,40 +98,38 @@ pub(super) struct Turn {
 type Held = OwnedMutexGuard<Option<Shared>>;
 
 impl Turns {
-    /// Waits for a turn, and gives it with a transaction of its own. `begin` begins one that can be shared.
+    /// Waits for a turn, and gives it with the transaction to write in. `begin` begins one.
     pub(super) async fn next(
         &self,
         earlier: Earlier,
         changes: &Changes,
         begin: impl Future<Output = Result<DatabaseTransaction, DbErr>>,
-    ) -> Result<(DatabaseTransaction, Turn), Error> {
+    ) -> Result<(Arc<DatabaseTransaction>, Turn), Error> {
         let mut shared = self.0.clone().lock_owned().await;
         let apart =
-            |shared: &Shared| earlier == Earlier::Committed || shared.closed || shared.waiting.len() >= TOGETHER;
+            |shared: &Shared| earlier == Earlier::Committed || shared.given_up || shared.waiting.len() >= TOGETHER;
         if shared.as_ref().is_some_and(apart) {
             // In a task of its own: this caller can be cancelled, and others wait for it.
             shared = tokio::spawn(commit(shared, changes.clone())).await.map_err(Error::internal)?;
         }
-        let (own, shared) = if shared.is_some() {
+        let (transaction, shared) = if shared.is_some() {
             tokio::spawn(join(shared)).await.map_err(Error::internal)??
         } else {
-            let transaction = begin.await?;
-            let own = transaction.begin().await?;
-            *shared = Some(Shared { transaction, waiting: Vec::new(), changed: BTreeSet::new(), closed: false });
-            (own, shared)
+            let transaction = Arc::new(begin.await?);
+            transaction.execute_unprepared(FIRST_TURN).await?;
+            let (waiting, changed) = (Vec::new(), BTreeSet::new());
+            *shared = Some(Shared { transaction: transaction.clone(), waiting, changed, given_up: false });
+            (transaction, shared)
         };
-        Ok((own, Turn { turns: self.clone(), changes: changes.clone(), shared: Some(shared) }))
+        Ok((transaction, Turn { turns: self.clone(), changes: changes.clone(), shared: Some(shared) }))
     }
 }
 
-/// Begins a writer's own transaction within the shared one. In a task of its own: where this is cancelled halfway, or
-/// fails, the driver undoes one transaction too many, which is the shared one. It would then commit nothing, and call that
-/// a success.
-async fn join(mut held: Held) -> Result<(DatabaseTransaction, Held), Error> {
+/// Sets a writer's savepoint in the shared transaction. In a task of its own: cancelled halfway, it would leave none.
+async fn join(mut held: Held) -> Result<(Arc<DatabaseTransaction>, Held), Error> {
     let Some(shared) = &mut *held else { return Err(Error::internal("there is a transaction to share")) };
-    let begun = shared.transaction.begin().await;
-    match begun {
-        Ok(own) => Ok((own, held)),
+    match shared.transaction.execute_unprepared(NEXT_TURN).await {
+        Ok(_) => Ok((shared.transaction.clone(), held)),
         Err(error) => {
             let lost = Lost::by(&error);
             shared.lose(&lost);
@@ -136,31 +140,22 @@ async fn join(mut held: Held) -> Result<(DatabaseTransaction, Held), Error> {
 }
 
 impl Turn {
-    /// Ends the turn with what was written, and waits until that is on disk.
-    pub(super) async fn end(self, own: DatabaseTransaction, changed: BTreeSet<OrganizationId>) -> Result<(), Error> {
+    /// Ends the turn with what was written, and waits until that is on disk. The writer has let go of the transaction.
+    pub(super) async fn end(mut self, changed: BTreeSet<OrganizationId>) -> Result<(), Error> {
+        let mut held = self.shared.take();
+        let Some(shared) = held.as_mut().and_then(|held| held.as_mut()) else {
+            return Err(Error::internal("a turn has a transaction"));
+        };
         let (tell, told) = oneshot::channel();
-        // It goes on when the caller is cancelled.
-        tokio::spawn(self.share(own, changed, tell));
-        told.await.map_err(Error::internal)?.map_err(Error::from)
-    }
-
-    async fn share(mut self, own: DatabaseTransaction, changed: BTreeSet<OrganizationId>, tell: oneshot::Sender<Kept>) {
-        let Some(mut held) = self.shared.take() else { return };
-        let released = own.commit().await;
-        let Some(shared) = &mut *held else { return };
         shared.waiting.push(tell);
-        if let Err(error) = released {
-            shared.lose(&Lost::by(&error));
-            *held = None;
-            return;
-        }
         shared.changed.extend(changed);
         if shared.waiting.len() == 1 {
-            drop(held);
-            // Behind all who wait now.
-            held = self.turns.0.clone().lock_owned().await;
-            commit(held, self.changes.clone()).await;
+            let (turns, changes) = (self.turns.0.clone(), self.changes.clone());
+            // Behind all who wait now. It goes on when the caller is cancelled.
+            tokio::spawn(async move { drop(commit(turns.lock_owned().await, changes).await) });
         }
+        drop(held);
+        told.await.map_err(Error::internal)?.map_err(Error::from)
     }
 }
 
@@ -169,7 +164,7 @@ impl Drop for Turn {
         let Some(mut held) = self.shared.take() else { return };
         match &mut *held {
             Some(shared) if !shared.waiting.is_empty() => {
-                shared.closed = true;
+                shared.given_up = true;
                 let (tell, told) = oneshot::channel();
                 if SEEN.try_with(|seen| seen.borrow_mut().push(told)).is_ok() {
                     shared.waiting.push(tell);
@@ -181,14 +176,22 @@ impl Drop for Turn {
 }
 
 async fn commit(mut held: Held, changes: Changes) -> Held {
-    if let Some(Shared { transaction, waiting, changed, .. }) = held.take() {
-        let kept = transaction.commit().await.map_err(|error| Lost::by(&error));
+    if let Some(Shared { transaction, waiting, changed, given_up }) = held.take() {
+        let kept = keep(transaction, given_up).await.map_err(|error| Lost::by(&error));
         if kept.is_ok() {
             changed.into_iter().for_each(|organization| changes.committed(organization));
         }
         waiting.into_iter().for_each(|waiting| drop(waiting.send(kept.clone())));
     }
     held
+}
+
+async fn keep(transaction: Arc<DatabaseTransaction>, given_up: bool) -> Result<(), DbErr> {
+    if given_up {
+        transaction.execute_unprepared(UNDO_TURN).await?;
+    }
+    let alone = Arc::into_inner(transaction).ok_or_else(|| DbErr::Custom("a writer outlived its turn".to_owned()))?;
+    alone.commit().await
 }
 
 tokio::task_local! {

@@ -175,8 +175,10 @@ impl Tx {
         };
         let changed = changed.into_inner().unwrap_or_else(PoisonError::into_inner);
         if let Some(turn) = turn {
-            turn.end(transaction, changed).await?;
+            drop(transaction);
+            turn.end(changed).await?;
         } else {
+            let transaction = Arc::into_inner(transaction).ok_or_else(|| Error::internal("a transaction is in use"))?;
             transaction.commit().await?;
             changed.into_iter().for_each(|organization| changes.committed(organization));
         }

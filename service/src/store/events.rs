@@ -6,14 +6,15 @@ use super::{Tx, alerts, audit, deliveries, json};
 use crate::{Caller, Error, System};
 use chrono::SubsecRound;
 use governance::Timestamp;
+use governance::audit::Hash;
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{EventId, MemberId, OrganizationId};
 use governance::policy::Place;
 use governance::resources::{Cluster, Directory, Environment, Project, Target};
-use sea_orm::sea_query::Expr;
+use sea_orm::sea_query::{Expr, Query, SubQueryStatement};
 use sea_orm::{
     ActiveModelTrait, ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, IntoActiveModel, Order, QueryFilter,
-    QueryOrder, QuerySelect, QueryTrait,
+    QueryOrder, QuerySelect, QueryTrait, UpdateMany,
 };
 use uuid::Uuid;
 
@@ -28,7 +29,7 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
     }
     let count = i64::try_from(new.len()).map_err(Error::internal)?;
     let at = new.iter().map(|event| event.at).max();
-    let last = next(tx, organization, organizations::Column::EventSequence, count, at).await?;
+    let (last, newest) = next_events(tx, organization, count, at).await?;
     let ids: Vec<EventId> = new.iter().map(|_| EventId(Uuid::now_v7())).collect();
     let mut rows = Vec::with_capacity(new.len());
     for ((event, id), sequence) in new.iter().zip(&ids).zip(last - count + 1..) {
@@ -54,7 +55,7 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
             erased: None,
         });
     }
-    audit::link_new(tx, organization, &mut rows).await?;
+    audit::link_new(tx, organization, newest, &mut rows).await?;
     let rows = rows.into_iter().map(|row| row.into_active_model().reset_all());
     events::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
     let appended = || new.iter().zip(ids.iter().copied());
@@ -176,7 +177,9 @@ pub async fn tell_about(
 /// # Errors
 /// The organization does not exist.
 pub async fn next_request_number(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
-    next(tx, organization, organizations::Column::RequestSequence, 1, None).await
+    let counter = organizations::Column::RequestSequence;
+    let moved = tx.query_all(advance(organization, counter, 1).into_query().returning_col(counter)).await?;
+    Ok(moved.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
 }
 
 /// Lets the numbers of events go on behind the newest event where one stands already at the next number, which
@@ -200,7 +203,7 @@ pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error
     if let (Some(first), Some(newest)) = (ahead(Order::Asc).await?, ahead(Order::Desc).await?)
         && first == count + 1
     {
-        next(tx, organization, organizations::Column::EventSequence, newest - count, None).await?;
+        next_events(tx, organization, newest - count, None).await?;
     }
     Ok(())
 }
@@ -219,24 +222,39 @@ pub(crate) async fn count_from(tx: &Tx, organization: OrganizationId, at: Timest
     Ok(())
 }
 
-/// Moves a counter of an organization on, and with it the time of its newest event, which goes back
-/// by [`count_from`] alone. The row stays locked until the transaction ends, so numbers have no gaps and stand in the
-/// order of commits.
-async fn next(
+/// Takes the next `count` sequences, and moves the time of the newest event on, which goes back by [`count_from`] alone.
+/// Gives the last of them, and the hash of the event before the first. PostgreSQL doesn't show that event if this statement
+/// had to wait for its commit.
+async fn next_events(
     tx: &Tx,
     organization: OrganizationId,
-    counter: organizations::Column,
-    by: i64,
+    count: i64,
     at: Option<Timestamp>,
-) -> Result<i64, Error> {
-    let mut update = organizations::Entity::update_many()
-        .col_expr(counter, Expr::col(counter).add(by))
-        .filter(organizations::Column::Id.eq(organization.0));
+) -> Result<(i64, Option<Hash>), Error> {
+    let counter = organizations::Column::EventSequence;
+    let mut update = advance(organization, counter, count);
     if let Some(at) = at {
         let newest = Expr::col(organizations::Column::EventAt);
         let later = Expr::case(newest.clone().gt(at), newest).finally(at);
         update = update.col_expr(organizations::Column::EventAt, later.into());
     }
-    let moved = tx.query_all(update.into_query().returning_col(counter)).await?;
-    Ok(moved.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
+    let hash = events::Entity::find()
+        .select_only()
+        .column(events::Column::Hash)
+        .filter(events::Column::OrganizationId.eq(organization.0))
+        .filter(Expr::col(events::Column::Sequence).eq(Expr::col(counter).sub(count)))
+        .into_query();
+    let answer = Query::returning().exprs([Expr::col(counter), SubQueryStatement::from(hash).into()]);
+    let moved = tx.query_all(update.into_query().returning(answer)).await?;
+    let moved = moved.first().ok_or(Error::NotFound(t!(errors.organization)))?;
+    let hash: Option<String> = moved.try_get_by_index(1)?;
+    Ok((moved.try_get_by_index(0)?, hash.and_then(|hash| hash.parse().ok())))
+}
+
+/// Moves a counter of an organization on. The row stays locked until the transaction ends, so numbers have no gaps and are in
+/// the order of commits.
+fn advance(organization: OrganizationId, counter: organizations::Column, by: i64) -> UpdateMany<organizations::Entity> {
+    organizations::Entity::update_many()
+        .col_expr(counter, Expr::col(counter).add(by))
+        .filter(organizations::Column::Id.eq(organization.0))
 }

@@ -6,7 +6,6 @@ use super::turns::Turn;
 use super::{Changes, Statements, Store, texts, unfinished};
 use crate::{Caller, Error};
 use governance::Permission;
-use governance::audit::Hash;
 use governance::ids::OrganizationId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
@@ -29,8 +28,6 @@ struct Inner {
     changed: Mutex<BTreeSet<OrganizationId>>,
     /// Whether what is told is mailed, too.
     mails: bool,
-    /// The newest event that it appended to each organization, and the chain's hash there.
-    heads: Mutex<BTreeMap<OrganizationId, (i64, Hash)>>,
     facts_cache: FactsCache,
     unfinished: unfinished::Kept,
     texts: texts::Kept,
@@ -65,7 +62,6 @@ impl Tx {
             changes: store.changes.clone(),
             changed: Mutex::default(),
             mails: store.mails,
-            heads: Mutex::default(),
             facts_cache: store.facts_cache.clone(),
             unfinished: store.unfinished.clone(),
             texts: store.texts.clone(),
@@ -148,17 +144,6 @@ impl Tx {
     /// Notes that there is something new to see of an organization: in its log, or for one of its members.
     pub(super) fn changed(&self, organization: OrganizationId) {
         self.0.changed.lock().unwrap_or_else(PoisonError::into_inner).insert(organization);
-    }
-
-    /// The chain's hash at a sequence, where it was this transaction that appended that event.
-    pub(super) fn head(&self, organization: OrganizationId, sequence: i64) -> Option<Hash> {
-        let heads = self.0.heads.lock().unwrap_or_else(PoisonError::into_inner);
-        heads.get(&organization).filter(|(newest, _)| *newest == sequence).map(|(_, hash)| *hash)
-    }
-
-    /// Notes the newest event that it appended.
-    pub(super) fn set_head(&self, organization: OrganizationId, sequence: i64, hash: Hash) {
-        self.0.heads.lock().unwrap_or_else(PoisonError::into_inner).insert(organization, (sequence, hash));
     }
 
     /// Makes it last, and tells those who follow the organizations of which there is something new.

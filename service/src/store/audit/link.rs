@@ -8,31 +8,33 @@ use governance::audit::{Hash, link};
 use governance::ids::OrganizationId;
 
 /// Sets the salts and hashes of new rows of an organization, which follow each other and the newest event. The
-/// organization's counter is locked by this transaction, so nobody else appends in between.
+/// organization's counter is locked by this transaction, so nobody else appends in between. `newest` is the hash of the newest
+/// event, if it's known already.
 ///
 /// # Errors
 /// Only internal ones.
-pub async fn link_new(tx: &Tx, organization: OrganizationId, rows: &mut [events::Model]) -> Result<(), Error> {
+pub async fn link_new(
+    tx: &Tx,
+    organization: OrganizationId,
+    newest: Option<Hash>,
+    rows: &mut [events::Model],
+) -> Result<(), Error> {
     #[cfg(feature = "unchained")]
     if UNCHAINED.load(std::sync::atomic::Ordering::Relaxed) {
         rows.iter_mut().for_each(|row| row.hash = Hash::GENESIS.to_string());
         return Ok(());
     }
     let Some(first) = rows.first() else { return Ok(()) };
-    let before = first.sequence - 1;
-    let mut hash = match tx.head(organization, before) {
+    let mut hash = match newest {
         Some(hash) => hash,
         // Where the newest event is gone or holds no hash, the log is broken, which is found and told.
         // Work goes on all the same.
-        None => hash_of(tx, organization, before).await?.unwrap_or(Hash::GENESIS),
+        None => hash_of(tx, organization, first.sequence - 1).await?.unwrap_or(Hash::GENESIS),
     };
     for row in &mut *rows {
         row.salt = Some(Hash(secret::key()).to_string());
         hash = link(hash, entry(row).map_err(Error::internal)?.digest());
         row.hash = hash.to_string();
-    }
-    if let Some(last) = rows.last() {
-        tx.set_head(organization, last.sequence, hash);
     }
     Ok(())
 }

@@ -4,7 +4,7 @@
 //! and misses nothing. Every member may see what happens to requests, and that something happened to
 //! break-glass sessions; other events stay with those who may read the audit log, and are not told here.
 
-use crate::store::{Following, alerts, facts, log, notifications, organizations};
+use crate::store::{Following, facts, log, notifications, organizations};
 use crate::{Caller, Error, System, requests};
 use governance::event::EventKind;
 use governance::wire::live::{LiveCounts, LiveNews};
@@ -45,7 +45,8 @@ pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNe
         events.remove(0);
     }
     let waiting = requests::waiting_for(&tx, caller, system.now()).await?;
-    let unread = notifications::unread(&tx, caller).await? + alerts::unread(&tx, caller).await?;
+    let unread = notifications::unread(&tx, caller).await?;
+    let unread = unread.notifications + unread.alerts;
     let (running, sessions) = (kinds.iter().any(|kind| begins_or_ends(*kind)), !kinds.is_empty());
     Ok(LiveNews { last, organization, events, more, running, sessions, counts: LiveCounts { waiting, unread } })
 }

@@ -61,7 +61,7 @@ async fn start_once(
         resubmission_of: None,
         triggered_by: None,
     };
-    let RequestAndFacts { request, facts } = open_in(&tx, system, caller, new, facts).await?;
+    let RequestAndFacts { request, facts, .. } = open_in(&tx, system, caller, new, facts).await?;
     remember(&tx, caller, key, request.id.0, system.now()).await?;
     let answer = started(&tx, system, caller, &request, &facts).await?;
     tx.commit().await?;

@@ -4,6 +4,7 @@ use super::own;
 use super::read::writing;
 use crate::page::Seek;
 use crate::store::alerts::{self, Which};
+use crate::store::notifications;
 use crate::{Caller, Error, System};
 use governance::ids::EventId;
 use governance::wire::Page;
@@ -49,7 +50,7 @@ pub async fn read_alerts(system: &System, caller: &Caller, body: &AlertsReadBody
     };
     let tx = writing(system, caller).await?;
     alerts::mark_read(&tx, caller, which, system.now()).await?;
-    let unread = alerts::unread(&tx, caller).await?;
+    let unread = notifications::unread(&tx, caller).await?.alerts;
     tx.commit().await?;
     Ok(Unread { unread })
 }

@@ -3,7 +3,7 @@
 use super::own;
 use crate::page::Seek;
 use crate::store::alerts;
-use crate::store::notifications::{self as store, Position};
+use crate::store::notifications::{self as store, Position, Unread};
 use crate::{Caller, Error, System};
 use governance::wire::Page;
 use governance::wire::notifications::{AlertView, NotificationView};
@@ -35,7 +35,7 @@ pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     own(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    store::unread(&tx, caller).await
+    Ok(store::unread(&tx, caller).await?.notifications)
 }
 
 /// What stands in the bar of every page.
@@ -66,8 +66,7 @@ pub async fn bell(system: &System, caller: &Caller) -> Result<Bell, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let rows = store::find(&tx, caller, false, None, LATEST).await?;
-    let alerts = alerts::unread(&tx, caller).await?;
+    let Unread { notifications: unread, alerts } = store::unread(&tx, caller).await?;
     let alerting = if alerts == 0 { Vec::new() } else { alerts::find(&tx, caller, true, None, ALERTING).await? };
-    let unread = store::unread(&tx, caller).await?;
     Ok(Bell { unread, alerts, alerting, latest: store::views(&tx, system, caller, rows).await? })
 }

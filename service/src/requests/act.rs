@@ -43,7 +43,7 @@ async fn act_once(
     let tx = system.store.write().await?;
     let (loaded, facts) = requests::load_for(&tx, caller, id, system.now()).await?;
     if recall(&tx, caller, key).await?.is_some() {
-        let context = ViewContext::read(&tx, system, caller, &loaded.request).await?;
+        let context = ViewContext::read(&tx, system, caller, &loaded.request, loaded.attached).await?;
         drop(tx);
         return context.finish(loaded.request, facts).await;
     }
@@ -51,7 +51,7 @@ async fn act_once(
     let recorded = requests::record(&tx, &loaded, &outcome, &facts).await?;
     let done = execute::if_approved(&tx, system, recorded, facts).await?;
     remember(&tx, caller, key, id.0, system.now()).await?;
-    let context = ViewContext::read(&tx, system, caller, &done.request).await?;
+    let context = ViewContext::read(&tx, system, caller, &done.request, done.attached).await?;
     tx.commit().await?;
     context.finish(done.request, done.facts).await
 }

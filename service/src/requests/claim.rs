@@ -43,7 +43,7 @@ async fn claim_once(
     if let Some(claimed) = recall(&tx, caller, key).await? {
         return Ok(ClaimView { claim_id: ClaimId(claimed) });
     }
-    if let Some(execution) = executions::of_request(&tx, id).await? {
+    if let Some(execution) = executions::attached(&tx, id, &loaded.attached).await? {
         loaded.request.acts_for(caller.member, &facts)?;
         return Err(Refusal::ExecutorInCharge(execution.of).into());
     }

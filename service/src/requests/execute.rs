@@ -9,7 +9,7 @@ use super::gated::frozen_environment;
 use crate::break_glass;
 use crate::policies::change::{ChangeAuthor, write_changes};
 use crate::store::requests::{self, LoadedRequest};
-use crate::store::{Tx, effects, events, facts, policies};
+use crate::store::{Attached, Tx, effects, events, facts, policies};
 use crate::{Error, System};
 use governance::event::{Actor, Event, Happening};
 use governance::ids::{ClaimId, OrganizationId};
@@ -21,7 +21,14 @@ use governance::{Action, Executor, Facts, Payload};
 /// A request after Countersign ran it, if it does, with the facts as they are then.
 pub(crate) struct RequestAndFacts {
     pub request: Request,
+    pub attached: Attached,
     pub facts: Facts,
+}
+
+impl RequestAndFacts {
+    fn of(loaded: LoadedRequest, facts: Facts) -> Self {
+        Self { request: loaded.request, attached: loaded.attached, facts }
+    }
 }
 
 /// Executes an approved request if Countersign is its executor; otherwise leaves it as it is.
@@ -33,7 +40,7 @@ pub(super) async fn if_approved(
 ) -> Result<RequestAndFacts, Error> {
     let request = &loaded.request;
     if request.action.executor() != Executor::Countersign || request.state_at(system.now()) != StateName::Approved {
-        return Ok(RequestAndFacts { request: loaded.request, facts });
+        return Ok(RequestAndFacts::of(loaded, facts));
     }
     run(tx, system, loaded, facts, Actor::System, system.new_id()).await.map(|(done, _)| done)
 }
@@ -54,7 +61,7 @@ pub(super) async fn run(
     let decision = loaded.request.clone().claim(&facts, by, claim, digest, now)?;
     let claimed = requests::record(tx, &loaded, &decision.outcome, &facts).await?;
     if let Err(refusal) = decision.answer {
-        return Ok((RequestAndFacts { request: claimed.request, facts }, Err(refusal.into())));
+        return Ok((RequestAndFacts::of(claimed, facts), Err(refusal.into())));
     }
     // What it brings about can change people's rights, policies and resources.
     tx.release_snapshots();
@@ -62,7 +69,7 @@ pub(super) async fn run(
     let result = execution.run().await?;
     let outcome = claimed.request.clone().report(&facts, Actor::System, claim, result, now)?;
     let ended = requests::record(tx, &claimed, &outcome, &facts).await?;
-    Ok((RequestAndFacts { request: ended.request, facts: facts::load(tx, organization).await? }, Ok(())))
+    Ok((RequestAndFacts::of(ended, facts::load(tx, organization).await?), Ok(())))
 }
 
 /// What an effect works on.

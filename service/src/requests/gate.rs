@@ -16,12 +16,12 @@ pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<Gat
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let now = system.now();
-    let request = requests::read(&tx, caller.organization, id, now).await?;
+    let (request, attached) = requests::read_with_attached(&tx, caller.organization, id, now).await?;
     let state = request.state_at(now);
     if state != StateName::Approved {
         return Ok(GateAnswer::of(state, Vec::new()));
     }
-    let violations = match executions::of_request(&tx, id).await? {
+    let violations = match executions::attached(&tx, id, &attached).await? {
         Some(execution) => vec![Violation::executor_in_charge(&execution.of)],
         None => request.claim_violations(&facts::load(&tx, caller.organization).await?, now),
     };

@@ -14,7 +14,7 @@ use governance::payload::{self, Payload};
 use governance::request::{Request, RequestInput};
 use governance::resources::Target;
 use governance::wire::requests::{OpenBody, RequestView, check_text};
-use governance::{Action, Facts, FieldErrors, Permission, StateName};
+use governance::{Action, Facts, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// A request that was opened, now or by an earlier call with the same key.
@@ -70,8 +70,9 @@ async fn open_once(
     let facts = facts::hold_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
-        let request = requests::read(&tx, caller.organization, RequestId(id), system.now()).await?;
-        let context = ViewContext::read(&tx, system, caller, &request).await?;
+        let (request, attached) =
+            requests::read_with_attached(&tx, caller.organization, RequestId(id), system.now()).await?;
+        let context = ViewContext::read(&tx, system, caller, &request, attached).await?;
         drop(tx);
         return Ok(Ok(Opened { request: view(context, request, facts).await?, created: false }));
     }
@@ -85,13 +86,9 @@ async fn open_once(
         tx.authorize(caller, *needed).await?;
     }
     authorize_end_of_bindings(&tx, caller, new.action, &new.target, &facts).await?;
-    let media_type = new.payload.as_ref().map(|payload| payload.media_type().to_owned());
     let done = open_in(&tx, system, caller, new, facts).await?;
     remember(&tx, caller, key, done.request.id.0, system.now()).await?;
-    let context = match done.request.state.name() {
-        StateName::Pending => ViewContext::of_new(&tx, system, caller, media_type).await?,
-        _ => ViewContext::read(&tx, system, caller, &done.request).await?,
-    };
+    let context = ViewContext::read(&tx, system, caller, &done.request, done.attached).await?;
     tx.commit().await?;
     Ok(Ok(Opened { request: view(context, done.request, done.facts).await?, created: true }))
 }

@@ -40,7 +40,7 @@ pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<R
     executions::update(&tx, &execution).await?;
     let outcome = loaded.request.clone().resume(&facts, caller.actor(), system.now())?;
     let resumed = requests::record(&tx, &loaded, &outcome, &facts).await?;
-    let context = ViewContext::read(&tx, system, caller, &resumed.request).await?;
+    let context = ViewContext::read(&tx, system, caller, &resumed.request, resumed.attached).await?;
     tx.commit().await?;
     blocking(move || context.view(&resumed.request, &facts)).await
 }

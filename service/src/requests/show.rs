@@ -66,9 +66,9 @@ pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<Req
     may_follow(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, system.now()).await?;
+    let (request, attached) = requests::read_with_attached(&tx, caller.organization, id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let context = ViewContext::read(&tx, system, caller, &request).await?;
+    let context = ViewContext::read(&tx, system, caller, &request, attached).await?;
     drop(tx);
     context.finish(request, facts).await
 }
@@ -86,14 +86,14 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<D
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    let request = requests::read(&tx, caller.organization, id, system.now()).await?;
+    let (request, attached) = requests::read_with_attached(&tx, caller.organization, id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let payload = requests::payload(&tx, id).await?;
     let timeline = log::of_request(&tx, caller.organization, id, &facts.roster).await?;
     let earlier = earlier(&tx, caller, &request, system.now()).await?;
     let resubmissions = requests::resubmissions(&tx, caller.organization, id).await?;
     let silent_since = silent_since(&tx, &request, system.now()).await?;
-    let context = ViewContext::read(&tx, system, caller, &request).await?;
+    let context = ViewContext::read(&tx, system, caller, &request, attached).await?;
     drop(tx);
     let compose = move || Detail {
         changes: changes(&request, payload.as_ref(), &facts, context.now),

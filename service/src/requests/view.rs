@@ -5,7 +5,7 @@ use crate::blocking::blocking_if_many;
 use crate::executors;
 use crate::store::executions::{self, Execution};
 use crate::store::executors::{self as store, Executor};
-use crate::store::{Tx, log, requests, retention};
+use crate::store::{Attached, Tx, log, retention};
 use crate::{Caller, Error, System};
 use governance::request::Request;
 use governance::wire::executors::ExecutorRef;
@@ -31,31 +31,24 @@ pub(super) struct ViewContext {
 
 impl ViewContext {
     /// Reads it in the transaction.
-    pub(super) async fn read(tx: &Tx, system: &System, caller: &Caller, request: &Request) -> Result<Self, Error> {
+    pub(super) async fn read(
+        tx: &Tx,
+        system: &System,
+        caller: &Caller,
+        request: &Request,
+        attached: Attached,
+    ) -> Result<Self, Error> {
         let id = request.id;
-        let (media_type, executed) = requests::beside(tx, id).await?;
-        let over = media_type.is_none() && request.state.name().is_final();
-        let removed = if over { retention::removed(tx, id).await? } else { None };
-        let execution = if executed { executions::of_request(tx, id).await? } else { None };
+        let over = attached.media_type.is_none() && request.state.name().is_final();
         let cancelled = match request.state.name() {
             StateName::Cancelled => log::cancelled(tx, caller.organization, id).await?,
             _ => String::new(),
         };
-        Ok(Self { removed, execution, cancelled, ..Self::of_new(tx, system, caller, media_type).await? })
-    }
-
-    /// The same for a request that was opened just now and is pending. Nothing has to be read for it.
-    pub(super) async fn of_new(
-        tx: &Tx,
-        system: &System,
-        caller: &Caller,
-        media_type: Option<String>,
-    ) -> Result<Self, Error> {
         Ok(Self {
-            media_type,
-            removed: None,
-            execution: None,
-            cancelled: String::new(),
+            removed: if over { retention::removed(tx, id).await? } else { None },
+            execution: executions::attached(tx, id, &attached).await?,
+            media_type: attached.media_type,
+            cancelled,
             executors: store::list(tx, caller.organization).await?,
             viewer: caller.viewer(),
             base_url: system.base_url().to_owned(),

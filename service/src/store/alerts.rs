@@ -10,7 +10,7 @@ use governance::event::{Alert, Event, alerted, concerned};
 use governance::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId};
 use governance::wire::notifications::AlertView;
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Set};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Set};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -100,12 +100,9 @@ pub async fn of_session(
     Ok(rows.into_iter().map(|(id, alerts, read)| (MemberId(id), alerts.unsigned_abs(), read.unsigned_abs())).collect())
 }
 
-/// How many of the caller's are unread.
-///
-/// # Errors
-/// Only internal ones.
-pub async fn unread(tx: &Tx, caller: &Caller) -> Result<u64, Error> {
-    Ok(own(caller).filter(C::ReadAt.is_null()).count(&**tx).await?)
+/// The caller's unread ones.
+pub(super) fn select_unread(caller: &Caller) -> sea_orm::Select<alerts::Entity> {
+    own(caller).filter(C::ReadAt.is_null())
 }
 
 /// The events of a session of which the caller has unread alerts.

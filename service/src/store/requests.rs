@@ -1,8 +1,9 @@
 //! Requests. [`insert`] and [`record`] are the only doors that write one, and both tell those who must
 //! hear of it, and keep its executor in line.
 
-use super::entities::{claims, events as log, executions as execution_rows, payloads, requests, reviews};
+use super::entities::{claims, events as log, payloads, requests, reviews};
 use super::notifications::{self, Acting};
+use super::related::{self, Attached, Related};
 use super::search::{found_by, probe, reviewed, risk_rank};
 use super::{Tx, actions, events, executions, facts, json, reminders, superseding};
 use crate::{Caller, Error};
@@ -16,7 +17,7 @@ use governance::request::{Bypassed, Outcome, Request, Review, State, StateName};
 use governance::resources::Target;
 use governance::{Facts, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
@@ -25,6 +26,7 @@ use uuid::Uuid;
 pub struct LoadedRequest {
     pub request: Request,
     pub organization: OrganizationId,
+    pub attached: Attached,
     version: i32,
     /// Whose acts on it were recorded since it was loaded: they need not be told of what follows.
     acting: Acting,
@@ -89,37 +91,37 @@ pub async fn load_for(
 /// # Errors
 /// As [`load`].
 pub async fn read(tx: &Tx, organization: OrganizationId, id: RequestId, now: Timestamp) -> Result<Request, Error> {
+    Ok(read_with_attached(tx, organization, id, now).await?.0)
+}
+
+/// The same with what is attached to it.
+///
+/// # Errors
+/// As [`load`].
+pub async fn read_with_attached(
+    tx: &Tx,
+    organization: OrganizationId,
+    id: RequestId,
+    now: Timestamp,
+) -> Result<(Request, Attached), Error> {
     let row = requests::Entity::find_by_id(id.0)
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .one(&**tx)
         .await?;
-    let mut request = of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?.request;
+    let LoadedRequest { mut request, attached, .. } =
+        of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
     request.ran_since = superseding::ran_since(tx, organization, &request).await?;
-    Ok(request)
+    Ok((request, attached))
 }
 
-async fn of_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
-    of_locked(tx, vec![row], now).await?.pop().ok_or_else(|| Error::internal("a row makes a request"))
-}
-
-/// The requests of these rows, which are locked, in their order.
-///
-/// # Errors
-/// Only internal ones.
-pub(super) async fn of_locked(
-    tx: &Tx,
-    rows: Vec<requests::Model>,
-    now: Timestamp,
-) -> Result<Vec<LoadedRequest>, Error> {
-    let kept: Vec<_> = rows.iter().map(|row| (OrganizationId(row.organization_id), row.version)).collect();
-    let requests = of_rows(tx, rows, now).await?;
-    let loaded = |(request, (organization, version))| LoadedRequest {
-        request,
-        organization,
-        version,
-        acting: Acting::default(),
-    };
-    Ok(requests.into_iter().zip(kept).map(loaded).collect())
+/// The request of a row. To record an outcome for it, the row must be locked.
+pub(super) async fn of_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
+    let (organization, version) = (OrganizationId(row.organization_id), row.version);
+    let (related, attached) = related::of_one(tx, &row, now).await?;
+    let related = BTreeMap::from([(row.id, related)]);
+    let request =
+        complete(tx, vec![row], related).await?.pop().ok_or_else(|| Error::internal("a row makes a request"))?;
+    Ok(LoadedRequest { request, organization, attached, version, acting: Acting::default() })
 }
 
 /// What stands in a frozen policy that has reminders. Most have none, and their requests are read without asking what
@@ -131,42 +133,27 @@ const REMINDERS: &str = "\"reminders\":";
 /// # Errors
 /// Only internal ones.
 pub(super) async fn of_rows(tx: &Tx, rows: Vec<requests::Model>, now: Timestamp) -> Result<Vec<Request>, Error> {
-    let mut of_request = reviews_of(tx, rows.iter().map(|row| row.id).collect()).await?;
+    let related = related::of_many(tx, &rows, now).await?;
+    complete(tx, rows, related).await
+}
+
+/// Makes requests of rows, and reads what only few have: bypasses and reminders.
+async fn complete(
+    tx: &Tx,
+    rows: Vec<requests::Model>,
+    mut related: BTreeMap<Uuid, Related>,
+) -> Result<Vec<Request>, Error> {
     let mut bypassed = bypassed_of(tx, rows.iter().filter(|row| row.session_id.is_some()).map(|row| row.id)).await?;
-    let mut newest = superseding::newest(tx, &rows, now).await?;
     let with_reminders: Vec<Uuid> =
         rows.iter().filter(|row| row.matched.contains(REMINDERS)).map(|row| row.id).collect();
     let mut reminded = reminders::reminded(tx, with_reminders).await?;
     let request = |row: requests::Model| {
         let reminded = reminded.remove(&row.id).unwrap_or_default();
-        let superseded_by = newest.remove(&row.id);
+        let related = related.remove(&row.id).unwrap_or_default();
         let bypassed = bypassed.remove(&row.id).unwrap_or_default();
-        Ok(Request { superseded_by, bypassed, reminded, ..request_of(row, &mut of_request)? })
+        Ok(Request { bypassed, reminded, ..request_of(row, related)? })
     };
     rows.into_iter().map(request).collect()
-}
-
-type Reviews = BTreeMap<Uuid, Vec<Review>>;
-
-async fn reviews_of(tx: &Tx, ids: Vec<Uuid>) -> Result<Reviews, Error> {
-    if ids.is_empty() {
-        return Ok(Reviews::new());
-    }
-    let rows = reviews::Entity::find()
-        .filter(reviews::Column::RequestId.is_in(ids))
-        .order_by_asc(reviews::Column::At)
-        .order_by_asc(reviews::Column::MemberId)
-        .all(&**tx)
-        .await?;
-    let mut reviews = Reviews::new();
-    for row in rows {
-        let verdict = json::word(&row.verdict)?;
-        let (by, on_behalf_of) = (MemberId(row.member_id), row.on_behalf_of.map(MemberId));
-        let confirmed = row.confirmed.as_deref().map(json::word).transpose()?;
-        let review = Review { by, on_behalf_of, verdict, comment: row.comment, at: row.at, confirmed };
-        reviews.entry(row.request_id).or_default().push(review);
-    }
-    Ok(reviews)
 }
 
 /// What break-glass bypassed for each of these requests, as the events tell it.
@@ -215,7 +202,7 @@ pub fn select_belonging(organization: OrganizationId, column: requests::Column, 
         .order_by_asc(requests::Column::Number)
 }
 
-fn request_of(row: requests::Model, reviews: &mut Reviews) -> Result<Request, Error> {
+fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> {
     let (action, definition) = actions::meant(&row.action, row.action_definition.as_deref())?;
     Ok(Request {
         id: RequestId(row.id),
@@ -239,14 +226,14 @@ fn request_of(row: requests::Model, reviews: &mut Reviews) -> Result<Request, Er
         session: row.session_id.map(BreakGlassSessionId),
         bypassed: Vec::new(),
         matched: json::read(&row.matched)?,
-        reviews: reviews.remove(&row.id).unwrap_or_default(),
+        reviews: related.reviews,
         state: json::read(&row.state_detail)?,
         opened_at: row.opened_at,
         resubmission_of: row
             .resubmission_of
             .map(RequestId)
             .zip(row.resubmission_number.and_then(|number| u64::try_from(number).ok())),
-        superseded_by: None,
+        superseded_by: related.superseded_by,
         ran_since: None,
         nudged_at: row.nudged_at,
         reopened_at: row.reopened_at,
@@ -314,8 +301,9 @@ pub async fn insert(
     let events = events::append(tx, organization, outcome.events()).await?;
     let acting = Acting::default().and(outcome);
     notifications::tell(tx, organization, None, outcome, &events, &acting, facts).await?;
-    executions::follow(tx, organization, None, outcome, facts).await?;
-    Ok(LoadedRequest { request: request.clone(), organization, version: 1, acting })
+    let execution = executions::follow(tx, organization, None, outcome, facts).await?;
+    let attached = Attached { media_type: payload.map(|payload| payload.media_type().to_owned()), execution };
+    Ok(LoadedRequest { request: request.clone(), organization, attached, version: 1, acting })
 }
 
 /// Records an outcome: the request's new state, its reviews and claim, the events, and what those who
@@ -364,8 +352,9 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     let events = events::append(tx, organization, outcome.events()).await?;
     let acting = loaded.acting.clone().and(outcome);
     notifications::tell(tx, organization, Some(&loaded.request), outcome, &events, &acting, facts).await?;
-    executions::follow(tx, organization, Some(&loaded.request), outcome, facts).await?;
-    Ok(LoadedRequest { request: request.clone(), organization, version: loaded.version + 1, acting })
+    let execution = executions::follow(tx, organization, Some(loaded), outcome, facts).await?;
+    let attached = Attached { execution, ..loaded.attached.clone() };
+    Ok(LoadedRequest { request: request.clone(), organization, attached, version: loaded.version + 1, acting })
 }
 
 async fn record_reviews(tx: &Tx, before: &Request, after: &Request) -> Result<(), Error> {
@@ -453,28 +442,6 @@ pub async fn resubmissions(
         .all(&**tx)
         .await?;
     rows.into_iter().map(|(id, number)| Ok((RequestId(id), u64::try_from(number).map_err(Error::internal)?))).collect()
-}
-
-/// The media type of a request's payload, and whether an executor has or had the request: all in one question.
-///
-/// # Errors
-/// Only internal ones.
-pub async fn beside(tx: &Tx, id: RequestId) -> Result<(Option<String>, bool), Error> {
-    let payload =
-        requests::Entity::belongs_to(payloads::Entity).from(requests::Column::Id).to(payloads::Column::RequestId);
-    let execution = requests::Entity::belongs_to(execution_rows::Entity)
-        .from(requests::Column::Id)
-        .to(execution_rows::Column::RequestId);
-    let found: Option<(Option<String>, Option<Uuid>)> = requests::Entity::find_by_id(id.0)
-        .select_only()
-        .column(payloads::Column::MediaType)
-        .column_as(execution_rows::Column::Id, "execution")
-        .join(JoinType::LeftJoin, payload.into())
-        .join(JoinType::LeftJoin, execution.into())
-        .into_tuple()
-        .one(&**tx)
-        .await?;
-    Ok(found.map_or((None, false), |(media_type, execution)| (media_type, execution.is_some())))
 }
 
 /// The media types of the payloads of these requests.

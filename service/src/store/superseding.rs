@@ -3,18 +3,17 @@
 
 use super::Tx;
 use super::entities::{claims, requests};
-use super::requests::{LoadedRequest, of_locked};
+use super::requests::{LoadedRequest, of_row};
 use super::search::probe;
 use crate::Error;
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use governance::{Superseding, Timestamp};
-use sea_orm::sea_query::{Alias, Expr, IntoIden, JoinType, LockBehavior, LockType, Query, SimpleExpr};
+use sea_orm::sea_query::{Expr, JoinType, LockBehavior, LockType, Query, SelectStatement, SubQueryStatement};
 use sea_orm::{
-    ColumnTrait, Condition, ConnectionTrait, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder,
-    QuerySelect, QueryTrait, Select,
+    ColumnTrait, EntityTrait, ExprTrait, Order, PaginatorTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect,
+    Select,
 };
-use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// The pending requests that ask for the same as a new one, by number, locked against change: all of them, or the newest
@@ -58,7 +57,11 @@ pub async fn older(
     if (free.len() as u64) < all {
         return Err(Error::Busy);
     }
-    of_locked(tx, free, now).await
+    let mut loaded = Vec::with_capacity(free.len());
+    for row in free {
+        loaded.push(of_row(tx, row, now).await?);
+    }
+    Ok(loaded)
 }
 
 /// What [`older`] looks for.
@@ -110,51 +113,34 @@ pub(super) async fn ran_since(
     row.map(|(id, number)| Ok((RequestId(id), u64::try_from(number).map_err(Error::internal)?))).transpose()
 }
 
-/// For those of these requests that are pending and superseded, the newest that stands and asks for the
-/// same, by id and number.
-///
-/// # Errors
-/// Only internal ones.
-pub(super) async fn newest(
-    tx: &Tx,
-    rows: &[requests::Model],
-    now: Timestamp,
-) -> Result<BTreeMap<Uuid, (RequestId, u64)>, Error> {
-    let comparable = rows.iter().filter(|row| row.state == StateName::Pending.word() && row.aim.is_some());
-    let ids: Vec<Uuid> = comparable.map(|row| row.id).collect();
-    if ids.is_empty() {
-        return Ok(BTreeMap::new());
-    }
-    let (older, newer) = (Alias::new("older").into_iden(), Alias::new("newer").into_iden());
-    let of_older = |column: requests::Column| Expr::col((older.clone(), column));
-    let of_ahead = |column: requests::Column| Expr::col((requests::Entity, column));
+/// Adds the newest request that stands and asks for the same to a query of requests, for those that are pending.
+pub(super) fn join_newest(query: &mut SelectStatement, now: Timestamp) {
+    use requests::Column as C;
+    let own = |column: C| Expr::col((requests::Entity, column));
+    let ahead = |column: C| Expr::col(("ahead", column));
     let standing = StateName::ALL.into_iter().filter(|state| state.stands()).map(StateName::word);
-    let ahead = requests::Entity::find()
-        .select_only()
-        .column(requests::Column::Id)
-        .filter(of_ahead(requests::Column::OrganizationId).eq(of_older(requests::Column::OrganizationId)))
-        .filter(of_ahead(requests::Column::Aim).eq(of_older(requests::Column::Aim)))
-        .filter(of_ahead(requests::Column::Number).gt(of_older(requests::Column::Number)))
-        .filter(requests::Column::State.is_in(standing))
-        .filter(Condition::any().add(requests::Column::Deadline.is_null()).add(requests::Column::Deadline.gt(now)))
-        .order_by_desc(requests::Column::Number)
-        .limit(1)
-        .into_query();
-    let is_ahead =
-        Expr::col((newer.clone(), requests::Column::Id)).eq(SimpleExpr::SubQuery(None, Box::new(ahead.into())));
-    let query = Query::select()
-        .expr_as(of_older(requests::Column::Id), "older_id")
-        .expr_as(Expr::col((newer.clone(), requests::Column::Id)), "newer_id")
-        .expr_as(Expr::col((newer.clone(), requests::Column::Number)), "newer_number")
-        .from_as(requests::Entity, older.clone())
-        .join_as(JoinType::InnerJoin, requests::Entity, newer.clone(), is_ahead)
-        .and_where(of_older(requests::Column::Id).is_in(ids))
-        .to_owned();
-    let mut found = BTreeMap::new();
-    for row in tx.query_all(&query).await? {
-        let number: i64 = row.try_get("", "newer_number")?;
-        let newest = (RequestId(row.try_get("", "newer_id")?), u64::try_from(number).map_err(Error::internal)?);
-        found.insert(row.try_get("", "older_id")?, newest);
-    }
-    Ok(found)
+    let mut newest = Query::select();
+    newest
+        .expr(ahead(C::Id))
+        .from_as(requests::Entity, "ahead")
+        .and_where(own(C::State).eq(StateName::Pending.word()))
+        .and_where(ahead(C::OrganizationId).eq(own(C::OrganizationId)))
+        .and_where(ahead(C::Aim).eq(own(C::Aim)))
+        .and_where(ahead(C::Number).gt(own(C::Number)))
+        .and_where(ahead(C::State).is_in(standing))
+        .and_where(ahead(C::Deadline).is_null().or(ahead(C::Deadline).gt(now)))
+        .order_by(("ahead", C::Number), Order::Desc)
+        .limit(1);
+    let is_newest = Expr::col(("newer", C::Id)).eq(Expr::from(SubQueryStatement::from(newest)));
+    query
+        .expr_as(Expr::col(("newer", C::Id)), "newer_id")
+        .expr_as(Expr::col(("newer", C::Number)), "newer_number")
+        .join_as(JoinType::LeftJoin, requests::Entity, "newer", is_newest);
+}
+
+/// What [`join_newest`] found for a row, by id and number.
+pub(super) fn newest_of(row: &QueryResult) -> Result<Option<(RequestId, u64)>, Error> {
+    let Some(id): Option<Uuid> = row.try_get_by("newer_id")? else { return Ok(None) };
+    let number: i64 = row.try_get_by("newer_number")?;
+    Ok(Some((RequestId(id), u64::try_from(number).map_err(Error::internal)?)))
 }

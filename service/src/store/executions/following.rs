@@ -3,6 +3,7 @@
 use super::{C, Execution, lock, of_request, rows, to_row, update};
 use crate::Error;
 use crate::store::entities::requests;
+use crate::store::requests::LoadedRequest;
 use crate::store::{Tx, executors};
 use governance::event::Happening;
 use governance::execution::{Charge, ExecutionState, GivenUp};
@@ -13,44 +14,51 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, Query
 use uuid::Uuid;
 
 /// Brings the execution of a request in line with an outcome: approved, it is put on its way where an executor is
-/// in charge; with its result, it ends; no longer approved, it is withdrawn.
+/// in charge; with its result, it ends; no longer approved, it is withdrawn. Gives what
+/// [`Attached::execution`](crate::store::Attached) is afterwards.
 ///
 /// # Errors
 /// Only internal ones.
 pub(in crate::store) async fn follow(
     tx: &Tx,
     organization: OrganizationId,
-    before: Option<&Request>,
+    before: Option<&LoadedRequest>,
     outcome: &Outcome,
     facts: &Facts,
-) -> Result<(), Error> {
+) -> Result<bool, Error> {
     let request = &outcome.request;
+    let had = before.is_some_and(|before| before.attached.execution);
     if request.action.executor() != Executor::Caller {
-        return Ok(());
+        return Ok(had);
     }
-    let before = before.map(|request| request.state.name());
+    let before = before.map(|before| before.request.state.name());
     let approved = outcome.events().iter().any(|event| matches!(event.happening, Happening::RequestApproved { .. }));
     match &request.state {
-        State::Approved { at, .. } if approved => begin(tx, organization, request, *at, facts).await,
-        State::Succeeded { at, detail, .. } => end(tx, request.id, ExecutionState::Succeeded, *at, detail, None).await,
-        State::Failed { at, detail, .. } => {
-            end(tx, request.id, ExecutionState::Failed, *at, detail, outcome.given_up()).await
+        State::Approved { at, .. } if approved => return Ok(begin(tx, organization, request, *at, facts).await? || had),
+        _ if !had => {}
+        State::Succeeded { at, detail, .. } => {
+            end(tx, request.id, ExecutionState::Succeeded, *at, detail, None).await?
         }
-        State::Approved { .. } | State::Executing { .. } => Ok(()),
-        _ if before == Some(StateName::Approved) => withdraw(tx, request.id).await,
-        _ => Ok(()),
+        State::Failed { at, detail, .. } => {
+            end(tx, request.id, ExecutionState::Failed, *at, detail, outcome.given_up()).await?;
+        }
+        State::Approved { .. } | State::Executing { .. } => {}
+        _ if before == Some(StateName::Approved) => withdraw(tx, request.id).await?,
+        _ => {}
     }
+    Ok(had)
 }
 
+/// Gives the request to the executor in charge; false if there is none.
 async fn begin(
     tx: &Tx,
     organization: OrganizationId,
     request: &Request,
     at: Timestamp,
     facts: &Facts,
-) -> Result<(), Error> {
+) -> Result<bool, Error> {
     let executors = executors::list(tx, organization).await?;
-    let Some(executor) = executors::in_charge(&executors, request, &facts.directory) else { return Ok(()) };
+    let Some(executor) = executors::in_charge(&executors, request, &facts.directory) else { return Ok(false) };
     let execution = Execution {
         id: ExecutionId(Uuid::now_v7()),
         organization,
@@ -76,7 +84,7 @@ async fn begin(
         ended_at: None,
     };
     to_row(&execution)?.into_active_model().insert(&**tx).await?;
-    Ok(())
+    Ok(true)
 }
 
 /// `detail` is what was reported with the result, unless that was given up: what the executor said last stays then.

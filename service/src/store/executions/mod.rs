@@ -11,7 +11,7 @@ mod taking;
 
 pub(super) use following::follow;
 pub use following::{withdraw, withdraw_all, withdraw_given_up};
-pub use reading::{by_callback, lock, of_executor, of_request, update};
+pub use reading::{attached, by_callback, lock, of_executor, of_request, update};
 pub use taking::{Due, due, postpone, take};
 
 use super::entities::executions as rows;

@@ -3,7 +3,7 @@
 use super::{C, Execution, of_row, rows, to_row};
 use crate::Error;
 use crate::store::entities::requests;
-use crate::store::{Tx, actions};
+use crate::store::{Attached, Tx, actions};
 use governance::Action;
 use governance::ids::{ExecutionId, ExecutorId, RequestId};
 use governance::wire::requests::RequestRef;
@@ -16,6 +16,14 @@ use std::collections::BTreeMap;
 /// Only internal ones.
 pub async fn of_request(tx: &Tx, request: RequestId) -> Result<Option<Execution>, Error> {
     rows::Entity::find().filter(C::RequestId.eq(request.0)).one(&**tx).await?.map(of_row).transpose()
+}
+
+/// The same for a request that was loaded: most have none, and nothing is read for them.
+///
+/// # Errors
+/// Only internal ones.
+pub async fn attached(tx: &Tx, request: RequestId, attached: &Attached) -> Result<Option<Execution>, Error> {
+    if attached.execution { of_request(tx, request).await } else { Ok(None) }
 }
 
 /// The execution whose callback has this secret, by what is kept of it.

@@ -10,7 +10,7 @@ mod upkeep;
 
 pub use late::{Late, due, of_request, write_some};
 pub use read::{
-    Position, any_unread_of, find, mark_all_read, mark_read, mark_read_of, of_member, unread, views, with_fates,
+    Position, Unread, any_unread_of, find, mark_all_read, mark_read, mark_read_of, of_member, unread, views, with_fates,
 };
 pub(super) use settings::read_muted;
 pub use settings::{muted, muted_by, quiet_hours_of, set_muted, set_quiet_hours, set_unmailed, unmailed_by};

@@ -1,7 +1,7 @@
 //! A member's own notifications.
 
 use super::super::entities::{events, notifications, requests};
-use super::super::{Tx, actions, facts, json, superseding};
+use super::super::{Tx, actions, alerts, facts, json, superseding};
 use crate::{Caller, Error, System};
 use chrono::DateTime;
 use governance::event::{Deed, Happening, Notice, NotificationKind};
@@ -11,9 +11,10 @@ use governance::wire::Ref;
 use governance::wire::notifications::{NotificationView, NotifiedRequest};
 use governance::{Roster, Timestamp};
 use notifications::Column as C;
-use sea_orm::sea_query::Expr;
+use sea_orm::sea_query::{Asterisk, Expr, Func, Query, SelectStatement, SubQueryStatement};
 use sea_orm::{
-    ColumnTrait, Condition, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Select, UpdateMany,
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
+    QueryTrait, Select, UpdateMany,
 };
 use std::collections::BTreeMap;
 use std::fmt;
@@ -76,14 +77,29 @@ pub async fn of_member(
     Ok(own(caller).filter(C::RequestId.is_in(requests.into_iter().map(|id| id.0))).all(&**tx).await?)
 }
 
-/// How many of the caller's are unread.
+/// How much the caller hasn't read.
+#[derive(Clone, Copy, Debug)]
+pub struct Unread {
+    pub notifications: u64,
+    pub alerts: u64,
+}
+
+/// Counts the caller's unread notifications and alerts in one statement, since every page shows both.
 ///
 /// # Errors
 /// Only internal ones.
-pub async fn unread(tx: &Tx, caller: &Caller) -> Result<u64, Error> {
+pub async fn unread(tx: &Tx, caller: &Caller) -> Result<Unread, Error> {
     // There can be thousands. Without the organization, which the member implies, the index alone answers.
-    let theirs = notifications::Entity::find().select_only().column(C::Id).filter(C::MemberId.eq(caller.member.0));
-    Ok(theirs.filter(C::ReadAt.is_null()).count(&**tx).await?)
+    let theirs = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
+    let count = |mut rows: SelectStatement| {
+        rows.clear_selects().expr(Func::count(Expr::col(Asterisk)));
+        Expr::from(SubQueryStatement::from(rows))
+    };
+    let mut query = Query::select();
+    query.expr(count(theirs.into_query())).expr(count(alerts::select_unread(caller).into_query()));
+    let counts = tx.query_one(&query).await?.ok_or_else(|| Error::internal("a count has a row"))?;
+    let (notifications, alerts): (i64, i64) = counts.try_get_many_by_index()?;
+    Ok(Unread { notifications: notifications.unsigned_abs(), alerts: alerts.unsigned_abs() })
 }
 
 /// Whether the caller has unread ones of a request.
@@ -167,16 +183,18 @@ pub async fn with_fates(
         return Ok(Vec::new());
     }
     let told = Told::load(tx, caller, &rows).await?;
-    let requests = requests::Entity::find()
-        .filter(requests::Column::Id.is_in(rows.iter().map(|row| row.request_id)))
-        .all(&**tx)
-        .await?;
-    let newest = superseding::newest(tx, &requests, system.now()).await?;
-    let requests: BTreeMap<Uuid, requests::Model> = requests.into_iter().map(|request| (request.id, request)).collect();
+    let about = requests::Column::Id.is_in(rows.iter().map(|row| row.request_id));
+    let mut query = requests::Entity::find().filter(about).into_query();
+    superseding::join_newest(&mut query, system.now());
+    let mut requests = BTreeMap::new();
+    for found in tx.query_all(&query).await? {
+        let request = requests::Model::from_query_result(&found, "")?;
+        requests.insert(request.id, (request, superseding::newest_of(&found)?));
+    }
     let view = |row: notifications::Model| {
         let request = requests.get(&row.request_id);
-        let request = request.ok_or_else(|| Error::internal("a notification without its request"))?;
-        view(row, request, newest.get(&request.id).map(|(_, number)| *number), &told, system, caller)
+        let (request, newest) = request.ok_or_else(|| Error::internal("a notification without its request"))?;
+        view(row, request, newest.map(|(_, number)| number), &told, system, caller)
     };
     rows.into_iter().map(view).collect()
 }

@@ -109,14 +109,19 @@ impl From<Error> for Refused {
     }
 }
 
+/// A violation as a page shows it.
+pub(crate) fn violation_text(violation: &Violation) -> String {
+    quoted(&violation.message)
+}
+
 /// The title "Policy violations" over what does not hold. A reason that is missing is the matter of its field, and is
 /// told there, where the form has one.
 fn violated(code: u16, violations: Vec<Violation>) -> Refused {
     let (reasons, others): (Vec<_>, Vec<_>) = violations.into_iter().partition(Violation::is_of_reason);
-    let says = |violations: Vec<Violation>| violations.into_iter().map(|violation| quoted(&violation.message));
+    let says = |violations: Vec<Violation>| violations.iter().map(violation_text).collect::<Vec<_>>();
     // Each begins with the name of a policy, which keeps its letters.
-    let missing = says(reasons).collect::<Vec<_>>().join("; ");
-    let refused = Refused { details: says(others).collect(), ..Refused::new(code, t!(problems.policy_violations)) };
+    let missing = says(reasons).join("; ");
+    let refused = Refused { details: says(others), ..Refused::new(code, t!(problems.policy_violations)) };
     if missing.is_empty() { refused } else { refused.field("reason", format!("{missing}.")) }
 }
 

@@ -133,11 +133,10 @@ pub fn takes(before: &Roster, after: &Roster) -> bool {
 pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Request]) -> Impact {
     let enforced = set.bindings.iter().filter(|binding| binding.mode == Mode::Enforce);
     let enforced: BTreeSet<TemplateId> = enforced.map(|binding| binding.policy).collect();
-    let mut versions = BTreeMap::new();
+    let (mut old, mut new) = (Blocked::by(before), Blocked::by(after));
     let mut policies: Vec<PolicyImpact> = Vec::new();
     for policy in set.policies.iter().filter(|policy| enforced.contains(&policy.id)) {
-        let (old, new) = judged(&mut versions, policy, before, after);
-        let reasons = policy_reasons(old, new, after);
+        let reasons = policy_reasons(old.judged(policy), new.judged(policy), after);
         if !reasons.is_empty() {
             policies.push(PolicyImpact { id: policy.id, name: policy.template.name.clone(), reasons });
         }
@@ -149,10 +148,10 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
         let (mut was, mut reasons) = (true, Vec::new());
         for matched in request.enforced() {
             let policy = &matched.policy;
-            let (old, new) = judged(&mut versions, policy, before, after);
-            was &= old.reasons(request.requesters()).is_empty();
+            was &= !old.has(policy, request.requesters());
             let name = &policy.template.name;
-            reasons.extend(new.reasons(request.requesters()).iter().map(|reason| format!("{name} {reason}")));
+            let found = new.judged(policy).reasons(request.requesters());
+            reasons.extend(found.iter().map(|reason| format!("{name} {reason}")));
         }
         if was && !reasons.is_empty() {
             let (id, number, subject) = (request.id, request.number, request.subject());
@@ -177,8 +176,13 @@ impl<'a> Blocked<'a> {
 
     /// Whether no one could satisfy a policy on a request of these requesters.
     pub fn has(&mut self, policy: &'a Policy, requesters: Requesters) -> bool {
-        let new = || Judged::new(policy, self.roster);
-        !self.versions.entry((policy.id, policy.version)).or_insert_with(new).reasons(requesters).is_empty()
+        !self.judged(policy).reasons(requesters).is_empty()
+    }
+
+    /// Versions never change, so all requests that wait for one share its answers.
+    fn judged(&mut self, policy: &'a Policy) -> &mut Judged<'a> {
+        let roster = self.roster;
+        self.versions.entry((policy.id, policy.version)).or_insert_with(|| Judged::new(policy, roster))
     }
 }
 
@@ -200,19 +204,6 @@ impl<'a> Judged<'a> {
         let left_out = requester.filter(|id| !supply.leaves_nobody_out(id));
         answers.entry(left_out).or_insert_with(|| supply.reasons(left_out))
     }
-}
-
-type Versions<'a> = BTreeMap<(TemplateId, u32), (Judged<'a>, Judged<'a>)>;
-
-/// A version by both rosters. Versions never change, so that the frozen ones of all requests are one.
-fn judged<'v, 'a>(
-    versions: &'v mut Versions<'a>,
-    policy: &'a Policy,
-    before: &'a Roster,
-    after: &'a Roster,
-) -> &'v mut (Judged<'a>, Judged<'a>) {
-    let new = || (Judged::new(policy, before), Judged::new(policy, after));
-    versions.entry((policy.id, policy.version)).or_insert_with(new)
 }
 
 fn policy_reasons(old: &Judged<'_>, new: &Judged<'_>, after: &Roster) -> Vec<String> {

@@ -8,8 +8,9 @@ use words::view;
 use super::visible::visible;
 use crate::form;
 use crate::kit::{Button, Form, Glyph, Notice, Tone};
-use crate::refused::{quoted, sentence};
+use crate::refused::sentence;
 use crate::server_functions::requests::AllowOlderRequest;
+use crate::status::violation_text;
 
 /// Everything that a claim would be refused for, and the button that lets an older request run all the same. Nothing
 /// where a claim would succeed.
@@ -27,7 +28,7 @@ pub fn BlockedNotice(request: RequestView) -> impl IntoView {
     });
     let reasons: Vec<_> = blocked_by
         .iter()
-        .map(|violation| view! { <li>{visible(&sentence(&quoted(&violation.message))).0}</li> })
+        .map(|violation| view! { <li>{visible(&sentence(&violation_text(violation))).0}</li> })
         .collect();
     (!reasons.is_empty()).then(move || {
         view! {

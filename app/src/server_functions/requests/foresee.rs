@@ -87,8 +87,8 @@ pub async fn foreseen(
     target: &governance::wire::requests::TargetBody,
     reason: &str,
 ) -> Result<Foreseen, Refused> {
-    use crate::refused::quoted;
     use crate::session::{caller, system};
+    use crate::status::violation_text;
     use governance::evaluation::Finding;
     use governance::policy::Mode;
 
@@ -123,7 +123,7 @@ pub async fn foreseen(
         policies,
         finish: preview.finish,
         freezes: preview.freezes,
-        violations: preview.violations.into_iter().map(|violation| quoted(&violation.message)).collect(),
+        violations: preview.violations.iter().map(violation_text).collect(),
         others: preview.findings.into_iter().filter(|finding| !finding.holds).filter_map(unmatched).collect(),
         runs,
     })

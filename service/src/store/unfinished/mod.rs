@@ -126,6 +126,12 @@ impl All {
         self.requests.iter()
     }
 
+    /// The policies that a request waits for.
+    fn awaited<'a>(&'a self, request: &Unfinished) -> impl Iterator<Item = &'a Policy> {
+        let policies = &self.policies;
+        request.awaits.iter().filter_map(move |frozen| policies.get(frozen)).map(|policy| &**policy)
+    }
+
     /// The ids of a part of those that fit, in its order.
     pub(super) fn part(&self, part: &Part, fits: impl Fn(&Unfinished) -> bool) -> Vec<Uuid> {
         let after = part.after.map(Cursor::rank);
@@ -148,7 +154,7 @@ impl All {
     pub(crate) fn newly_blocked(&self, before: &Roster, after: &Roster, now: Timestamp) -> Vec<Uuid> {
         let mut rosters = [before, after].map(Blocked::by);
         let is_newly_blocked = |request: &&Unfinished| {
-            let policies = || request.awaits.iter().filter_map(|frozen| self.policies.get(frozen));
+            let policies = || self.awaited(request);
             let [before, after] = &mut rosters;
             policies().any(|policy| after.has(policy, request.requesters()))
                 && !policies().any(|policy| before.has(policy, request.requesters()))

@@ -48,8 +48,7 @@ impl All {
         let approvable = LazyCell::new(|| self.approvable(member, roster));
         let names: Vec<Approval> = Approval::each_by(member, roster).collect();
         let needs = |request: &Unfinished| {
-            let policies = request.awaits.iter().filter_map(|frozen| self.policies.get(frozen));
-            let policies: Vec<&Policy> = policies.map(|policy| &**policy).collect();
+            let policies: Vec<&Policy> = self.awaited(request).collect();
             let approved = request.reviews.iter().copied().collect();
             let mut free = names.iter().filter(|name| name.is_free(request.reviews.iter().copied()));
             free.any(|name| Needed::new(*name, roster).by(&policies, &approved, request.requesters()))

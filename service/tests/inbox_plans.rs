@@ -3,6 +3,7 @@
 
 use crate::history::History;
 use crate::support::{Cast, World, world_with_cast};
+use chrono::TimeDelta;
 use governance::policy::{Matched, Mode, Policy};
 use governance::request::{STALE_AFTER, StateName};
 use governance::samples::{noon, production_gate_body};
@@ -122,7 +123,12 @@ async fn no_page_of_the_inbox_scans_a_table_and_no_tab_sorts() {
 async fn expired_requests_are_read_along_their_state() {
     let (world, cast, _) = busy().await;
     let tx = world.system.store.read().await.unwrap();
-    let expired = Criteria { states: States::Recorded(StateName::Expired), ..Criteria::default() };
+    let asked = Criteria { states: States::Only(StateName::Expired), ..Criteria::default() };
+    let decade = TimeDelta::days(3_650);
+    let all_due = search::narrowed(&tx, &asked, noon() + decade).await.unwrap();
+    assert_eq!(*all_due, asked, "requests that are due count as expired, too");
+    let expired = search::narrowed(&tx, &asked, noon() - decade).await.unwrap();
+    assert_eq!(expired.states, States::RecordedExpired, "none is due");
     let select =
         search::select(cast.organization, &expired, &Part { order: Order::Newest, after: None, limit: 51 }, noon());
     let seen = plan(&tx, tx.get_database_backend().build(&select)).await;

@@ -19,7 +19,7 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
         States::Pending => all = all.add(in_state(StateName::Pending, now)),
         States::Decided => all = all.add(in_state(StateName::Pending, now).not()),
         States::Only(state) => all = all.add(in_state(*state, now)),
-        States::Recorded(state) => all = all.add(requests::Column::State.eq(state.word())),
+        States::RecordedExpired => all = all.add(requests::Column::State.eq(StateName::Expired.word())),
     }
     if let Some(kind) = criteria.kind {
         all = all.add(requests::Column::Kind.eq(kind.word()));

@@ -75,8 +75,8 @@ pub enum States {
     Decided,
     /// This one.
     Only(StateName),
-    /// This one as it's stored, even if a deadline has come since.
-    Recorded(StateName),
+    /// Stored as expired. Leaves out requests whose deadline has come, until a worker records that.
+    RecordedExpired,
 }
 
 /// What a text finds.
@@ -180,9 +180,12 @@ async fn of_database(
 
 /// No index has both the requests that are recorded as expired and those that are due, so a database walks the whole history for
 /// them. But nearly always none is due.
-async fn narrowed<'a>(tx: &Tx, criteria: &'a Criteria, now: Timestamp) -> Result<Cow<'a, Criteria>, Error> {
+///
+/// # Errors
+/// Only internal ones.
+pub async fn narrowed<'a>(tx: &Tx, criteria: &'a Criteria, now: Timestamp) -> Result<Cow<'a, Criteria>, Error> {
     if criteria.states == States::Only(StateName::Expired) && due(tx, now, 1).await?.is_empty() {
-        return Ok(Cow::Owned(Criteria { states: States::Recorded(StateName::Expired), ..criteria.clone() }));
+        return Ok(Cow::Owned(Criteria { states: States::RecordedExpired, ..criteria.clone() }));
     }
     Ok(Cow::Borrowed(criteria))
 }

@@ -1,4 +1,4 @@
-//! The ages by which pending requests are grouped.
+//! Age groups of pending requests.
 
 use crate::Timestamp;
 use chrono::TimeDelta;

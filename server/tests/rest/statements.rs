@@ -31,3 +31,21 @@ async fn calls_ask_the_database_little() {
     let inbox = store.statements() - first;
     assert!((1..=15).contains(&inbox), "the inbox takes {inbox} statements, and {} at first", first - before);
 }
+
+#[tokio::test]
+async fn the_inbox_asks_the_database_little_right_after_a_change() {
+    let api = api().await;
+    let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
+    api.bound(&di, light("Light")).await;
+    let Who::Person(cookie) = &ana else { panic!("Ana is a person") };
+    api.server.get("/approvals").add_header("cookie", cookie).await.assert_status_ok();
+    let store = &api.world.system.store;
+    // The first one waits for a policy that no other request waits for.
+    for request in ["first", "second"] {
+        api.deploy(&el).await;
+        let before = store.statements();
+        api.server.get("/approvals").add_header("cookie", cookie).await.assert_text_contains("Fix checkout");
+        let inbox = store.statements() - before;
+        assert!((1..=15).contains(&inbox), "the inbox takes {inbox} statements after the {request} request");
+    }
+}

@@ -4,12 +4,12 @@ use super::{All, Answers, Frozen, Newest, Policies, Unfinished};
 use crate::Error;
 use crate::store::entities::{events, organizations, pending_policies, policy_versions, requests, reviews};
 use crate::store::search::common;
-use crate::store::{CHUNK, Tx, json};
+use crate::store::{CHUNK, Tx, facts, json};
 use governance::ids::{MemberId, OrganizationId, RequestId, TemplateId};
 use governance::policy::{Approval, Policy};
 use governance::{Action, StateName, Timestamp};
-use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select};
-use std::collections::{BTreeMap, BTreeSet};
+use sea_orm::{ColumnTrait, Condition, EntityTrait, FromQueryResult, JoinType, QueryFilter, QueryOrder, QuerySelect};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;
@@ -34,7 +34,7 @@ impl News {
     /// What a transaction sees that isn't known.
     pub(super) async fn read(tx: &Tx, row: &organizations::Model, known: &All) -> Result<Self, Error> {
         let (organization, now) = (OrganizationId(row.id), row.event_sequence);
-        let (since, mut have) = (known.newest, known.policies.clone());
+        let since = known.newest;
         let from = since.map_or(now, |since| since.sequence).clamp(now - FAR, now);
         let events = events_between(tx, organization, from, now).await?;
         let goes_on = since.is_some_and(|since| events.first().is_some_and(|(id, _)| *id == since.id));
@@ -46,68 +46,26 @@ impl News {
         if news.changed.as_ref().is_some_and(BTreeSet::is_empty) {
             return Ok(news);
         }
-        let which = unfinished(organization, news.changed.as_ref());
-        let (mut awaits, mut reviewed) = (BTreeMap::<Uuid, Vec<Frozen>>::new(), BTreeMap::<Uuid, Vec<Approval>>::new());
-        let ids = || which.clone().select_only().column(requests::Column::Id).into_query();
-        let rows: Vec<(Uuid, Uuid, i32)> = pending_policies::Entity::find()
-            .select_only()
-            .columns([
-                pending_policies::Column::RequestId,
-                pending_policies::Column::PolicyId,
-                pending_policies::Column::Version,
-            ])
-            .filter(pending_policies::Column::RequestId.in_subquery(ids()))
-            .into_tuple()
-            .all(&**tx)
-            .await?;
-        for (request, policy, version) in rows {
-            awaits.entry(request).or_default().push((TemplateId(policy), version));
+        let ids: Vec<Uuid> = match &news.changed {
+            Some(changed) => changed.iter().map(|id| id.0).collect(),
+            None => unfinished_ids(tx, organization).await?,
+        };
+        for ids in ids.chunks(CHUNK) {
+            news.requests.extend(unfinished(tx, organization, ids).await?);
         }
-        let rows: Vec<(Uuid, Uuid, Option<Uuid>)> = reviews::Entity::find()
-            .select_only()
-            .columns([reviews::Column::RequestId, reviews::Column::MemberId, reviews::Column::OnBehalfOf])
-            .filter(reviews::Column::RequestId.in_subquery(ids()))
-            .into_tuple()
-            .all(&**tx)
-            .await?;
-        for (request, by, of) in rows {
-            let review = Approval { of: MemberId(of.unwrap_or(by)), by: MemberId(by) };
-            reviewed.entry(request).or_default().push(review);
+        let awaited: BTreeSet<Frozen> = news.requests.iter().flat_map(|request| &request.awaits).copied().collect();
+        let current = facts::policy_set(tx, organization).await?;
+        let mut missing = Vec::new();
+        for frozen in awaited {
+            let is_frozen = |policy: &&Policy| i64::from(policy.version) == i64::from(frozen.1);
+            let of_facts = || current.policy(frozen.0).filter(is_frozen).cloned().map(Arc::new);
+            if let Some(policy) = known.policies.get(&frozen).cloned().or_else(of_facts) {
+                news.policies.insert(frozen, policy);
+            } else {
+                missing.push(frozen);
+            }
         }
-        awaits.values_mut().for_each(|policies| policies.sort_unstable());
-        reviewed.values_mut().for_each(|reviews| reviews.sort_unstable());
-        let awaited: BTreeSet<Frozen> = awaits.values().flatten().copied().collect();
-        have.retain(|frozen, _| awaited.contains(frozen));
-        let missing = awaited.into_iter().filter(|frozen| !have.contains_key(frozen)).collect();
-        have.extend(policies(tx, missing).await?);
-        news.policies = have;
-        use requests::Column as C;
-        type Row = (Uuid, i64, String, Uuid, Timestamp, String, i32, String, Option<Timestamp>, Option<Uuid>);
-        let rows: Vec<Row> = which
-            .select_only()
-            .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedAt, C::Kind, C::RiskRank])
-            .columns([C::Action, C::Deadline, C::OpenedById])
-            .into_tuple()
-            .all(&**tx)
-            .await?;
-        for (id, number, state, requester, opened_at, kind, risk_rank, action, deadline, opened_by) in rows {
-            news.requests.push(Unfinished {
-                id,
-                number,
-                state: json::word(&state)?,
-                requester: MemberId(requester),
-                opened_by: opened_by.map(MemberId),
-                opened_at,
-                kind,
-                risk_rank,
-                is_emergency: action == Action::BreakGlassInitiate.key(),
-                changes_policies: action == Action::EnvironmentPolicyUpdate.key(),
-                deadline,
-                awaits: awaits.remove(&id).unwrap_or_default(),
-                reviews: reviewed.remove(&id).unwrap_or_default(),
-                slot: 0,
-            });
-        }
+        news.policies.extend(policies(tx, missing).await?);
         Ok(news)
     }
 
@@ -152,17 +110,86 @@ async fn events_between(
     Ok(events.into_tuple().all(&**tx).await?)
 }
 
-/// The unfinished ones of all, or of these.
-fn unfinished(organization: OrganizationId, of: Option<&BTreeSet<RequestId>>) -> Select<requests::Entity> {
-    let is_unfinished = Condition::all()
+fn is_unfinished(organization: OrganizationId) -> Condition {
+    Condition::all()
         .add(requests::Column::OrganizationId.eq(organization.0))
-        .add(requests::Column::State.is_in(UNFINISHED.map(StateName::word)));
-    let all = requests::Entity::find();
-    match of {
+        .add(requests::Column::State.is_in(UNFINISHED.map(StateName::word)))
+}
+
+async fn unfinished_ids(tx: &Tx, organization: OrganizationId) -> Result<Vec<Uuid>, Error> {
+    let ids = requests::Entity::find().select_only().column(requests::Column::Id).filter(is_unfinished(organization));
+    Ok(ids.into_tuple().all(&**tx).await?)
+}
+
+/// A request with one of the policies that it waits for and one of its reviews, as far as it has any.
+#[derive(FromQueryResult)]
+struct JoinedRow {
+    id: Uuid,
+    number: i64,
+    state: String,
+    requester_id: Uuid,
+    opened_by_id: Option<Uuid>,
+    opened_at: Timestamp,
+    kind: String,
+    risk_rank: i32,
+    action: String,
+    deadline: Option<Timestamp>,
+    policy_id: Option<Uuid>,
+    version: Option<i32>,
+    member_id: Option<Uuid>,
+    on_behalf_of: Option<Uuid>,
+}
+
+/// Those of these requests that are unfinished, in one statement.
+async fn unfinished(tx: &Tx, organization: OrganizationId, ids: &[Uuid]) -> Result<Vec<Unfinished>, Error> {
+    use pending_policies::Column as P;
+    use requests::Column as C;
+    use reviews::Column as R;
+    let awaited = requests::Entity::belongs_to(pending_policies::Entity).from(C::Id).to(P::RequestId);
+    let reviewed = requests::Entity::belongs_to(reviews::Entity).from(C::Id).to(R::RequestId);
+    let mut rows = requests::Entity::find()
+        .select_only()
+        .columns([C::Id, C::Number, C::State, C::RequesterId, C::OpenedById])
+        .columns([C::OpenedAt, C::Kind, C::RiskRank, C::Action, C::Deadline])
+        .columns([P::PolicyId, P::Version])
+        .columns([R::MemberId, R::OnBehalfOf])
+        .join(JoinType::LeftJoin, awaited.into())
+        .join(JoinType::LeftJoin, reviewed.into())
         // By their ids, not along all that are unfinished.
-        Some(ids) => all.filter(requests::Column::Id.is_in(ids.iter().map(|id| id.0))).filter(common(is_unfinished)),
-        None => all.filter(is_unfinished),
-    }
+        .filter(C::Id.is_in(ids.iter().copied()))
+        .filter(common(is_unfinished(organization)))
+        .into_model::<JoinedRow>()
+        .all(&**tx)
+        .await?;
+    rows.sort_unstable_by_key(|row| row.number);
+    rows.chunk_by(|one, next| one.id == next.id).map(of_rows).collect()
+}
+
+/// A request from all of its rows, of which there is at least one.
+fn of_rows(rows: &[JoinedRow]) -> Result<Unfinished, Error> {
+    let frozen = |row: &JoinedRow| row.policy_id.map(TemplateId).zip(row.version);
+    let review = |row: &JoinedRow| {
+        row.member_id.map(|by| Approval { of: MemberId(row.on_behalf_of.unwrap_or(by)), by: MemberId(by) })
+    };
+    let awaits: BTreeSet<Frozen> = rows.iter().filter_map(frozen).collect();
+    let reviews: BTreeSet<Approval> = rows.iter().filter_map(review).collect();
+    let row = &rows[0];
+    Ok(Unfinished {
+        id: row.id,
+        number: row.number,
+        state: json::word(&row.state)?,
+        requester: MemberId(row.requester_id),
+        opened_by: row.opened_by_id.map(MemberId),
+        opened_at: row.opened_at,
+        kind: row.kind.clone(),
+        risk_rank: row.risk_rank,
+        is_emergency: row.action == Action::BreakGlassInitiate.key(),
+        changes_policies: row.action == Action::EnvironmentPolicyUpdate.key(),
+        deadline: row.deadline,
+        awaits: awaits.into_iter().collect(),
+        reviews: reviews.into_iter().collect(),
+        slot: 0,
+    })
 }
 
 /// Policies in the versions that are frozen on requests.

@@ -159,6 +159,12 @@ pub fn eligible<'a>(
     })
 }
 
+/// How many members [`eligible`] finds for requests in general. They are counted once for each roster.
+pub(crate) fn count_eligible(policy: &Policy, roster: &Roster) -> usize {
+    let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
+    roster.memos().recent.recall(question, |_| eligible(policy, None, roster).count())
+}
+
 /// The only members who can be eligible for a policy that names its approvers. None for another policy.
 fn candidates(template: &Template, roster: &Roster) -> Vec<MemberId> {
     let (quorum, mut found) = (&template.quorum, Vec::new());

@@ -32,6 +32,18 @@ fn progress_tells_what_is_there_what_is_missing_and_who_could_give_it() {
     assert_eq!(view.url, format!("http://here/approvals/{}", view.id));
 }
 
+#[test]
+fn a_count_of_approvers_leaves_out_the_requester_and_reviewers() {
+    let facts = facts();
+    for approvers in [vec![], vec![CY], vec![CY, ANA]] {
+        let request = approved_by(&facts, &approvers);
+        let named = seen(&request, &facts, ANA).policies.remove(0);
+        let viewer = Viewer { member: ANA, token: false };
+        let counted = RequestView::with_counts(&request, None, &facts, viewer, "", noon()).policies.remove(0);
+        assert_eq!((counted.eligible.len(), counted.eligible_count), (0, Some(named.eligible.len())));
+    }
+}
+
 /// A policy that only members of this team can approve.
 fn only_by(number: u128, name: &str, team: TeamId) -> Policy {
     let mut policy = policy(number, name, Scope::Organization, approvals(1));

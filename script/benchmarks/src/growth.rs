@@ -109,6 +109,10 @@ fn calls(demo: &Demo) -> Vec<(&'static str, Call)> {
         ("inbox", get("sofia", "/approvals".to_owned())),
         ("request page", get("sofia", format!("/approvals/{}", demo.pending))),
         ("list of requests (REST)", get("sofia", "/api/v1/requests?limit=50".to_owned())),
+        (
+            "list of requests, eligible=false (REST)",
+            get("sofia", "/api/v1/requests?limit=50&eligible=false".to_owned()),
+        ),
         ("read a request (REST)", get("sofia", format!("/api/v1/requests/{}", demo.pending))),
         ("open (REST)", Call::Open),
         ("review (REST)", Call::Review),

@@ -127,3 +127,20 @@ async fn filters_find_what_they_say() {
     assert_eq!(bindings["items"][0]["name"], "api");
     assert_eq!(id(&bindings["items"][0]["policy"]), policy);
 }
+
+#[tokio::test]
+async fn a_list_counts_who_can_approve_in_place_of_naming_them_if_asked() {
+    let api = api().await;
+    let (di, el) = (api.person("di").await, api.person("el").await);
+    api.bound(&di, light("Light")).await;
+    api.deploy(&el).await;
+    let mut expected = api.get(&di, "/requests?status=pending").await.expect(200);
+    assert_eq!(api.get(&di, "/requests?status=pending&eligible=true").await.expect(200), expected);
+
+    let policy = &mut expected["items"][0]["policies"][0];
+    let count = policy["eligible"].as_array().unwrap().len();
+    assert!(count > 0 && policy.get("eligibleCount").is_none(), "{policy}");
+    policy["eligible"] = json!([]);
+    policy["eligibleCount"] = json!(count);
+    assert_eq!(api.get(&di, "/requests?status=pending&eligible=false").await.expect(200), expected);
+}

@@ -118,6 +118,7 @@ async fn an_unknown_parameter_is_refused_so_that_a_mistyped_filter_never_widens_
         "/requests?status=done",
         "/requests?type=deploy",
         "/requests?canApprove=yes",
+        "/requests?eligible=no",
         "/requests?limit=0",
         "/requests?limit=1000",
         "/requests?order=age",
@@ -136,10 +137,11 @@ async fn an_unknown_parameter_is_refused_so_that_a_mistyped_filter_never_widens_
     }
     assert_json_snapshot!(told, @r#"
     [
-      "/requests?state=pending -> state: is unknown. Known: `status`, `type`, `canApprove`, `needsMe`, `requester`, `project`, `cluster`, `environment`, `policy`, `stale`, `number`, `q`, `order`, `after`, `limit`",
+      "/requests?state=pending -> state: is unknown. Known: `status`, `type`, `canApprove`, `needsMe`, `requester`, `project`, `cluster`, `environment`, `policy`, `stale`, `number`, `q`, `order`, `after`, `limit`, `eligible`",
       "/requests?status=done -> status: must be one of pending, decided, approved, executing, succeeded, failed, rejected, cancelled, expired",
       "/requests?type=deploy -> type: must be one of cluster, project, release, promotion, rollback, security",
       "/requests?canApprove=yes -> canApprove: must be true or false",
+      "/requests?eligible=no -> eligible: must be true or false",
       "/requests?limit=0 -> limit: must be 1 to 200",
       "/requests?limit=1000 -> limit: must be 1 to 200",
       "/requests?order=age -> order: must be one of newest, oldest, risk",

@@ -9,7 +9,7 @@ use crate::store::{Tx, facts, requests};
 use crate::{Caller, Error, System};
 use governance::wire::Page;
 use governance::wire::directory::TokenScope;
-use governance::wire::requests::RequestView;
+use governance::wire::requests::{RequestView, Viewer};
 use governance::{Facts, Request, Timestamp};
 
 /// Requests that fit, in the order of the filter. The cursor belongs to that order.
@@ -17,6 +17,33 @@ use governance::{Facts, Request, Timestamp};
 /// # Errors
 /// [`Error::Invalid`] for a cursor that is none, or of another order.
 pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<RequestView>, Error> {
+    let view_of: ViewOf = if caller.on_page { RequestView::in_list } else { RequestView::of };
+    list_as(system, caller, filter, seek, view_of).await
+}
+
+/// The same with the number of members who can approve, in place of their names.
+///
+/// # Errors
+/// As [`list`].
+pub async fn list_with_counts(
+    system: &System,
+    caller: &Caller,
+    filter: &Filter,
+    seek: &Seek,
+) -> Result<Page<RequestView>, Error> {
+    list_as(system, caller, filter, seek, RequestView::with_counts).await
+}
+
+/// One of the ways to show a request, such as [`RequestView::of`].
+type ViewOf = fn(&Request, Option<String>, &Facts, Viewer, &str, Timestamp) -> RequestView;
+
+async fn list_as(
+    system: &System,
+    caller: &Caller,
+    filter: &Filter,
+    seek: &Seek,
+    view_of: ViewOf,
+) -> Result<Page<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -25,7 +52,6 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
     let mut kinds = requests::media_types(&tx, found.iter().map(|request| request.id)).await?;
     drop(tx);
     let (viewer, base_url) = (caller.viewer(), system.base_url().to_owned());
-    let view_of = if caller.on_page { RequestView::in_list } else { RequestView::of };
     let roster = facts.roster.clone();
     let view = move || {
         let view = |request| view_of(request, kinds.remove(&request.id), &facts, viewer, &base_url, now);

@@ -45,7 +45,7 @@ pub use filter::{Filter, Status};
 pub use gate::gate;
 pub use large::has_large_payload;
 pub use lines::{Line, lines};
-pub use list::list;
+pub use list::{list, list_with_counts};
 pub use nudge::nudge;
 pub use older_versions::on_older_versions;
 pub use open::{Opened, open};

@@ -9,13 +9,14 @@ use crate::evaluation::{Finish, evaluate, feasibility};
 use crate::facts::Facts;
 use crate::ids::MemberId;
 use crate::people::{Roster, in_words};
-use crate::policy::approvers::{Bar, Eligibility, eligibility, eligible};
+use crate::policy::approvers::{Bar, Eligibility, count_eligible, eligibility, eligible};
 use crate::policy::{Approval, Matched, Policy, Scope};
 use crate::request::{Matter, Request, Review, State, StateName, Verdict};
 use crate::resources::{Directory, Target};
 use crate::wire::Ref;
 use crate::wire::break_glass::BypassView;
 use crate::wire::delegations::Absence;
+use std::collections::BTreeSet;
 
 impl RequestView {
     /// A request as `viewer` sees it at `now`. `base_url` has no slash at its end.
@@ -27,20 +28,66 @@ impl RequestView {
         base_url: &str,
         now: Timestamp,
     ) -> Self {
-        let mut view = Self::in_list(request, media_type, facts, viewer, base_url, now);
-        let matched = |id| request.matched.iter().map(|matched| &matched.policy).find(|policy| policy.id.0 == id);
-        for progress in view.policies.iter_mut().chain(&mut view.observed) {
-            if let Some(policy) = matched(progress.id) {
-                progress.eligible = waiting(policy, request, &facts.roster).collect();
-                progress.away = Absence::among(policy, request.requesters(), &request.reviews, &facts.roster);
-            }
-        }
-        view
+        let roster = &facts.roster;
+        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        view.with_each_policy(request, |progress, policy| {
+            progress.eligible = waiting(policy, request, roster).collect();
+            progress.away = Absence::among(policy, request.requesters(), &request.reviews, roster);
+        })
+    }
+
+    /// The same with the number of members who can approve, in place of their names.
+    pub fn with_counts(
+        request: &Request,
+        media_type: Option<String>,
+        facts: &Facts,
+        viewer: Viewer,
+        base_url: &str,
+        now: Timestamp,
+    ) -> Self {
+        let roster = &facts.roster;
+        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        view.with_each_policy(request, |progress, policy| {
+            progress.eligible_count = Some(count_waiting(policy, request, roster));
+            progress.away = Absence::among(policy, request.requesters(), &request.reviews, roster);
+        })
     }
 
     /// The same for a line of a list on a page: of those who can approve, only somebody for each two policies that have
     /// approvers in common. Nobody reads there who all of them are, and they can be thousands.
     pub fn in_list(
+        request: &Request,
+        media_type: Option<String>,
+        facts: &Facts,
+        viewer: Viewer,
+        base_url: &str,
+        now: Timestamp,
+    ) -> Self {
+        let roster = &facts.roster;
+        let view = Self::without_approvers(request, media_type, facts, viewer, base_url, now);
+        view.with_each_policy(request, |progress, policy| {
+            let others = request.enforced().map(|other| &other.policy).filter(|other| other.id != policy.id);
+            let common = |other: &Policy| {
+                let is_common =
+                    |member: &Ref| eligibility(other, member.id.into(), request.requesters(), roster).holds();
+                waiting(policy, request, roster).find(is_common)
+            };
+            progress.eligible = others.filter_map(common).collect();
+        })
+    }
+
+    /// Completes the progress of each enforced or observed policy.
+    fn with_each_policy(mut self, request: &Request, complete: impl Fn(&mut PolicyProgress, &Policy)) -> Self {
+        let matched = |id| request.matched.iter().map(|matched| &matched.policy).find(|policy| policy.id.0 == id);
+        for progress in self.policies.iter_mut().chain(&mut self.observed) {
+            if let Some(policy) = matched(progress.id) {
+                complete(progress, policy);
+            }
+        }
+        self
+    }
+
+    fn without_approvers(
         request: &Request,
         media_type: Option<String>,
         facts: &Facts,
@@ -176,8 +223,8 @@ impl FinishView {
 }
 
 impl PolicyProgress {
-    /// Where a matched policy stands on a request.
-    pub fn of(matched: &Matched, request: &Request, facts: &Facts) -> Self {
+    /// Where a matched policy stands on a request, without the members who can approve.
+    fn of(matched: &Matched, request: &Request, facts: &Facts) -> Self {
         let roster = &facts.roster;
         let policy = &matched.policy;
         let verdict = evaluate(policy, request.approvals(), request.requesters(), roster);
@@ -186,11 +233,6 @@ impl PolicyProgress {
         let groups = quorum.required_team_ids.len() + quorum.required_org_roles.len();
         let named = quorum.required_user_ids.len().max(usize::from(groups > 0));
         let required = [quorum.min_approvals, quorum.min_distinct_teams, u32::try_from(named).unwrap_or(u32::MAX)];
-        let others = request.enforced().map(|other| &other.policy).filter(|other| other.id != policy.id);
-        let common = |other: &Policy| {
-            let is_common = |member: &Ref| eligibility(other, member.id.into(), request.requesters(), roster).holds();
-            waiting(policy, request, roster).find(is_common)
-        };
         Self {
             id: policy.id.0,
             name: policy.template.name.clone(),
@@ -211,7 +253,8 @@ impl PolicyProgress {
             conditions: policy.template.conditions.sentence(facts.settings.timezone),
             finding: verdict.finding,
             uncounted: uncounted(policy, request, roster),
-            eligible: others.filter_map(common).collect(),
+            eligible: Vec::new(),
+            eligible_count: None,
             away: Vec::new(),
             infeasible: feasibility(policy, request.requesters(), roster).reasons,
         }
@@ -220,12 +263,23 @@ impl PolicyProgress {
 
 /// Who can approve for a policy and has not reviewed yet.
 fn waiting<'a>(policy: &'a Policy, request: &'a Request, roster: &'a Roster) -> impl Iterator<Item = Ref> + 'a {
-    let counted = move |review: &Review| if policy.template.allow_delegates { review.name().of } else { review.by };
     eligible(policy, request.requesters(), roster)
-        .filter(move |(member, _)| {
-            !request.reviews.iter().any(|review| [review.by, counted(review)].contains(&member.id))
-        })
+        .filter(move |(member, _)| !reviewers(policy, request).any(|id| id == member.id))
         .map(|(member, _)| Ref::new(member.id.0, &member.name))
+}
+
+/// How many [`waiting`] finds, without a look at each of them.
+fn count_waiting(policy: &Policy, request: &Request, roster: &Roster) -> usize {
+    let barred = request.requesters().iter().filter(|_| !policy.template.requester_can_approve);
+    let left_out: BTreeSet<MemberId> = reviewers(policy, request).chain(barred).collect();
+    let is_counted = |id: &&MemberId| eligibility(policy, **id, None, roster).holds();
+    count_eligible(policy, roster) - left_out.iter().filter(is_counted).count()
+}
+
+/// The members who reviewed, in person or through a delegate whom the policy accepts. Some come twice.
+fn reviewers<'a>(policy: &'a Policy, request: &'a Request) -> impl Iterator<Item = MemberId> + 'a {
+    let counted = move |review: &Review| if policy.template.allow_delegates { review.name().of } else { review.by };
+    request.reviews.iter().flat_map(move |review| [review.by, counted(review)])
 }
 
 /// The approvals on a request that don't count for a policy: those of members who were deactivated or left its

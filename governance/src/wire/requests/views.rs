@@ -254,9 +254,12 @@ pub struct PolicyProgress {
     /// Approvals that don't count for it, or no longer do.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub uncounted: Vec<UncountedApproval>,
-    /// Members who can approve and haven't reviewed yet.
+    /// Members who can approve and haven't reviewed yet. Empty in lists with `eligible=false`.
     pub eligible: Vec<Ref>,
-    /// Those of them who are away. Left out in lists of requests.
+    /// The number of those members. Only in lists with `eligible=false`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub eligible_count: Option<usize>,
+    /// Those of them who are away.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub away: Vec<Absence>,
     /// Why not enough members can approve. Empty if they can.

@@ -56,6 +56,9 @@ pub(super) struct Filter {
     after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     limit: Option<u64>,
+    /// With `false`, each policy has an empty `eligible`, and the number of those members in `eligibleCount`. Much
+    /// faster in a large organization. Defaults to `true`.
+    eligible: Option<bool>,
 }
 
 /// List requests
@@ -89,7 +92,12 @@ pub(super) async fn list(
         emergencies_first: false,
     };
     let seek = seek(filter.after, filter.limit)?;
-    Ok(Json(requests::list(&system, &caller, &wanted, &seek).await?))
+    let page = if filter.eligible.unwrap_or(true) {
+        requests::list(&system, &caller, &wanted, &seek).await?
+    } else {
+        requests::list_with_counts(&system, &caller, &wanted, &seek).await?
+    };
+    Ok(Json(page))
 }
 
 fn number(given: i64) -> Result<u64, Problem> {

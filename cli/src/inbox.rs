@@ -2,7 +2,7 @@
 
 use crate::client::{Client, Failure, Server, given};
 use crate::output::{Output, json};
-use crate::request::print_summary;
+use crate::request::{list_without_approvers, print_summary};
 use crate::{Streams, exit, value_or_status};
 use governance::wire::Page;
 use governance::wire::requests::RequestView;
@@ -82,7 +82,11 @@ fn listed(args: &Args, client: &Client) -> Result<(Vec<RequestView>, bool), Fail
         let mut query = query(args, client);
         query.push(("limit", &limit));
         query.extend(after.as_deref().map(|after| ("after", after)));
-        let page: Page<RequestView> = client.get("/requests", &query)?;
+        let page: Page<RequestView> = if args.output == Output::Json {
+            client.get("/requests", &query)?
+        } else {
+            list_without_approvers(client, &query)?
+        };
         all.extend(page.items);
         let more = page.next.is_some() || all.len() > args.limit;
         if all.len() >= args.limit || page.next.is_none() {

@@ -34,9 +34,25 @@ pub fn find(client: &Client, named: Named) -> Result<RequestId, Failure> {
         Named::Id(id) => return Ok(id),
         Named::Number(number) => number,
     };
-    let page: Page<RequestView> = client.get("/requests", &[("number", &number.to_string())])?;
+    let page = list_without_approvers(client, &[("number", &number.to_string())])?;
     let found = page.items.first().map(|request| request.id);
     found.ok_or_else(|| Failure::Unusable(t!(requests.not_found, number)))
+}
+
+/// A page of requests, for callers that don't read `eligible`. It can name thousands of members.
+///
+/// # Errors
+/// The server refuses, or does not answer.
+pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result<Page<RequestView>, Failure> {
+    let mut counting = query.to_vec();
+    counting.push(("eligible", "false"));
+    match client.get("/requests", &counting) {
+        // Servers up to 0.2.0 don't know the parameter.
+        Err(Failure::Refused(problem)) if problem.errors.iter().any(|error| error.field == "eligible") => {
+            client.get("/requests", query)
+        }
+        answer => answer,
+    }
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ mod poll;
 mod show;
 mod wait;
 
-pub use find::{Named, find};
+pub use find::{Named, find, list_without_approvers};
 pub use human::{print_request, print_summary};
 pub use poll::poll;
 pub use wait::can_pass;

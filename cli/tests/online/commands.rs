@@ -249,7 +249,10 @@ fn the_inbox_of_a_token_is_all_that_is_pending_and_of_a_person_what_waits_for_th
     let done = place.countersign(&stub, &filters).done().expect(0, &["2 requests", "#42 release.deploy"]);
     assert!(done.out.contains("\n  El: Fix checkout\n  ○ Gate (version 3) needs 2 approvals\n#42"), "{}", done.out);
     let asked = query(&stub.asked()[0]).to_owned();
-    assert_eq!(asked, "status=pending&stale=true&type=release&project=api&q=fix+it&limit=50".replace('+', "%20"));
+    assert_eq!(
+        asked,
+        "status=pending&stale=true&type=release&project=api&q=fix+it&limit=50&eligible=false".replace('+', "%20")
+    );
     place.nobody(&stub, &["login", "--email", "ana@example.com"]).done_with("pw\n").expect(0, &[]);
     place.countersign(&stub, &["inbox", "--limit", "1"]).done().expect(0, &["1 request. Use --limit to see more"]);
     let asked = stub.asked().pop().unwrap();
@@ -257,6 +260,24 @@ fn the_inbox_of_a_token_is_all_that_is_pending_and_of_a_person_what_waits_for_th
     let done = place.countersign(&stub, &["inbox", "--mine", "--output", "json"]).done().expect(0, &[]);
     assert_eq!(serde_json::from_str::<Vec<Value>>(&done.out).unwrap().len(), 2);
     assert!(query(stub.asked().last().unwrap()).contains("requester=me"));
+    assert!(!query(stub.asked().last().unwrap()).contains("eligible"), "JSON names the approvers");
+}
+
+#[test]
+fn the_inbox_works_with_a_server_that_always_names_approvers() {
+    let stub = Stub::new(|asked| {
+        if query(asked).contains("eligible=") {
+            let errors = json!([{ "field": "eligible", "message": "is unknown" }]);
+            return Reply::json(
+                "422 Unprocessable Entity",
+                json!({ "type": "/api/docs#problem-invalid-input", "title": "Invalid input", "errors": errors }),
+            );
+        }
+        Reply::json("200 OK", json!({ "items": [request()] }))
+    });
+    let place = Place::new();
+    place.countersign(&stub, &["inbox"]).done().expect(0, &["1 request", "#42 release.deploy"]);
+    assert_eq!(stub.asked().len(), 2);
 }
 
 fn session() -> Value {

@@ -79,6 +79,8 @@ struct Everyone {
     in_team: BTreeMap<TeamId, Vec<MemberId>>,
     with_role: BTreeMap<OrgRoleId, Vec<MemberId>>,
     reviewers: Vec<MemberId>,
+    /// How many members hold each role, active or not.
+    holders: BTreeMap<OrgRoleId, usize>,
     accounts: BTreeMap<MemberId, ServiceAccount>,
     /// The members by their names at code hosts, which are in lower case.
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
@@ -111,6 +113,9 @@ impl Roster {
             if !member.roles.is_disjoint(&reviewing) {
                 everyone.reviewers.push(member.id);
             }
+        }
+        for role in everyone.members.values().flat_map(|member| &member.roles) {
+            *everyone.holders.entry(*role).or_default() += 1;
         }
         Self { everyone: Shared::from(everyone), delegations: Shared::default() }
     }
@@ -187,6 +192,11 @@ impl Roster {
     /// The active members who hold an org role, in the order of their ids.
     pub fn with_role(&self, id: OrgRoleId) -> &[MemberId] {
         self.everyone.with_role.get(&id).map_or(&[], Vec::as_slice)
+    }
+
+    /// How many members hold an org role, active or not.
+    pub fn count_holders(&self, id: OrgRoleId) -> usize {
+        self.everyone.holders.get(&id).copied().unwrap_or_default()
     }
 
     /// The active members who may review requests, in the order of their ids.

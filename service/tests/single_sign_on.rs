@@ -395,6 +395,10 @@ async fn what_groups_decide_cannot_be_changed_by_hand() {
     change(cast.cy.member, more).await.unwrap();
     let managed = Managed::show(system, &cast.di).await.unwrap();
     assert_eq!((managed.team(cast.bo.member, cast.sre), managed.team(cast.cy.member, cast.sre)), (Some("Okta"), None));
+    for member in [cast.bo.member, cast.cy.member] {
+        let alone = Managed::show_member(system, &cast.di, member).await.unwrap();
+        assert_eq!(alone.team(member, cast.sre), managed.team(member, cast.sre));
+    }
 }
 
 #[tokio::test]

@@ -2,6 +2,7 @@
 
 use crate::store::{Tx, delegations, facts};
 use crate::{Caller, Error, System};
+use governance::ids::MemberId;
 use governance::people::Roster;
 use governance::wire::Ref;
 use governance::wire::delegations::DelegationView;
@@ -19,6 +20,18 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView
     let all = tx.permissions(caller).await?.contains(&Permission::MembersManage);
     let roster = facts::roster(&tx, caller.organization).await?;
     seen(&tx, caller, &roster, all).await
+}
+
+/// The delegations from or to a member, in the order of their days.
+///
+/// # Errors
+/// A missing permission.
+pub async fn of_member(system: &System, caller: &Caller, member: MemberId) -> Result<Vec<DelegationView>, Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::MembersManage).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    let unended = delegations::unended_with(&tx, caller.organization, member).await?;
+    Ok(unended.iter().map(|unended| DelegationView::of(&unended.delegation, &roster)).collect())
 }
 
 /// What someone has to see who sets up a delegation.

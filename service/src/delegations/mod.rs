@@ -9,7 +9,7 @@ pub(crate) mod upkeep;
 pub use create::create;
 pub use end::end;
 pub(crate) use end::end_of_member;
-pub use list::{OwnDelegations, list, own};
+pub use list::{OwnDelegations, list, of_member, own};
 
 use crate::store::{Tx, delegations, events};
 use crate::{Error, System};

@@ -9,6 +9,7 @@ use governance::event::Happening;
 use governance::ids::{MemberId, TeamId};
 use governance::payload::Digest;
 use governance::people::{Roster, Team};
+use governance::wire::Ref;
 use governance::wire::directory::{TeamBody, TeamView};
 use governance::{FieldError, FieldErrors, Permission};
 use std::collections::BTreeSet;
@@ -23,6 +24,16 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
     let mut teams: Vec<_> = roster.teams().map(|team| view(team, &roster)).collect();
     teams.sort_by_cached_key(|team| team.name.to_lowercase());
     Ok(teams)
+}
+
+/// The teams by name, to choose from. Quicker than [`list`], which looks at every member.
+///
+/// # Errors
+/// Only internal ones.
+pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
+    let tx = reading(system, caller).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    Ok(views::by_name(roster.teams().map(|team| Ref::new(team.id.0, &team.name))))
 }
 
 /// One team.

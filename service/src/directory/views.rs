@@ -30,7 +30,7 @@ pub(super) fn role(role: &OrgRole, roster: &Roster) -> OrgRoleView {
         name: role.name.clone(),
         permissions: role.permissions.iter().copied().collect(),
         built_in: role.built_in,
-        holders: roster.members().filter(|member| member.roles.contains(&role.id)).count(),
+        holders: roster.count_holders(role.id),
     }
 }
 
@@ -73,7 +73,7 @@ pub(super) fn cluster(cluster: &Cluster, directory: &Directory) -> ClusterView {
     }
 }
 
-fn by_name(refs: impl Iterator<Item = Ref>) -> Vec<Ref> {
+pub(super) fn by_name(refs: impl Iterator<Item = Ref>) -> Vec<Ref> {
     let mut refs: Vec<_> = refs.collect();
     refs.sort_by_cached_key(|one| one.name.to_lowercase());
     refs

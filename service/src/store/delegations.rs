@@ -46,6 +46,23 @@ pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Stored
     Ok(rows.into_iter().map(StoredDelegation::from).collect())
 }
 
+/// Those from or to one member, in the order of their days.
+///
+/// # Errors
+/// Only internal ones.
+pub async fn unended_with(
+    tx: &Tx,
+    organization: OrganizationId,
+    member: MemberId,
+) -> Result<Vec<StoredDelegation>, Error> {
+    let query = rows::Entity::find()
+        .filter(C::OrganizationId.eq(organization.0))
+        .filter(C::EndedAt.is_null())
+        .filter(Condition::any().add(C::MemberId.eq(member.0)).add(C::DelegateId.eq(member.0)));
+    let rows = query.order_by_asc(C::FirstDay).order_by_asc(C::Id).all(&**tx).await?;
+    Ok(rows.into_iter().map(StoredDelegation::from).collect())
+}
+
 /// Those that could have to begin or to end by a day, of all organizations.
 ///
 /// # Errors

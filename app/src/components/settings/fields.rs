@@ -1,13 +1,14 @@
 //! The fields of the settings forms, for what is new and for what is changed.
 
 use governance::Permission;
-use governance::wire::directory::{ClusterBody, MemberView, OrgRoleBody, OrgRoleView, ProjectBody, TeamBody, TeamView};
+use governance::wire::Ref;
+use governance::wire::directory::{ClusterBody, MemberView, OrgRoleBody, OrgRoleView, ProjectBody, TeamBody};
 use leptos::prelude::*;
 use words::view;
 
 use super::{AliasesField, LabelsField, permissions_in_words};
 use crate::form::Typed;
-use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, Script, TextInput};
+use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, Script, TextInput};
 
 /// A team: its name and who is in it.
 #[component]
@@ -97,7 +98,7 @@ pub fn MembershipFields(
     #[prop(optional)]
     with_roles: Vec<String>,
     /// Every team.
-    teams: Vec<TeamView>,
+    teams: Vec<Ref>,
     /// Every org role.
     roles: Vec<OrgRoleView>,
 ) -> impl IntoView {
@@ -107,6 +108,7 @@ pub fn MembershipFields(
         .collect();
     let team_choices: Vec<_> = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();
     let teams_hint = if team_choices.is_empty() { t!(members.no_teams_hint) } else { t!(members.teams_hint) };
+    let (count, selected, error) = (team_choices.len(), form.values("teams", &in_teams), form.error("teams"));
     view! {
         <CheckboxGroup
             name="orgRoles[]"
@@ -117,15 +119,17 @@ pub fn MembershipFields(
             selected=form.values("orgRoles", &with_roles)
             error=form.error("orgRoles")
         />
-        <CheckboxGroup
-            name="teams[]"
-            legend=t!(members.teams)
-            hint=teams_hint
-            layout=ChoiceLayout::Scroll
-            choices=team_choices
-            selected=form.values("teams", &in_teams)
-            error=form.error("teams")
-        />
+        <ChoiceSearch label=t!(members.search_teams) count>
+            <CheckboxGroup
+                name="teams[]"
+                legend=t!(members.teams)
+                hint=teams_hint
+                layout=ChoiceLayout::Scroll
+                choices=team_choices
+                selected
+                error
+            />
+        </ChoiceSearch>
     }
 }
 

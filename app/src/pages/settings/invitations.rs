@@ -1,7 +1,8 @@
 //! `/settings/invitations`.
 
 use governance::Permission;
-use governance::wire::directory::{InvitationView, MemberView, OrgRoleView, TeamView};
+use governance::wire::Ref;
+use governance::wire::directory::{InvitationView, MemberView, OrgRoleView};
 use leptos::prelude::*;
 use service::System;
 use service::accounts::invitations;
@@ -25,7 +26,7 @@ const LABELS: [(&str, &str); 3] =
 struct Shown {
     viewer: Viewer,
     invitations: Vec<InvitationView>,
-    teams: Vec<TeamView>,
+    teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,
     /// The member who was just invited and is deactivated.
     deactivated: Option<MemberView>,
@@ -44,7 +45,7 @@ async fn load() -> Result<Shown, Refused> {
     let (system, viewer) = (system()?, reader_with(Permission::MembersManage).await?);
     Ok(Shown {
         invitations: invitations::list(&system, &viewer.caller).await?,
-        teams: teams::list(&system, &viewer.caller).await?,
+        teams: teams::choices(&system, &viewer.caller).await?,
         roles: org_roles::list(&system, &viewer.caller).await?,
         deactivated: deactivated(&system, &viewer).await?,
         mail: system.mail_from().is_some(),
@@ -101,7 +102,7 @@ fn body(shown: Shown) -> impl IntoView {
 
 /// The built-in role `member` is ticked, which is what it would be without any.
 #[component]
-fn InviteCard(teams: Vec<TeamView>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
+fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
     let form = Typed::new(form::of::<InviteMember>());
     let usual = roles.iter().filter(|role| role.built_in && role.name == "member");
     let with_roles = usual.map(|role| role.id.to_string()).collect();

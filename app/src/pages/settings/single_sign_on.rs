@@ -3,7 +3,7 @@
 use governance::Permission;
 use governance::people::OWNER;
 use governance::wire::Ref;
-use governance::wire::directory::{OrgRoleView, TeamView};
+use governance::wire::directory::OrgRoleView;
 use governance::wire::single_sign_on::{GroupBody, GroupView, JoiningBody, JoiningView, ProviderView, SignOnView};
 use leptos::prelude::*;
 use service::accounts::providers::rules;
@@ -37,7 +37,7 @@ const LABELS: [(&str, &str); 6] = [
 struct Shown {
     viewer: Viewer,
     rules: SignOnView,
-    teams: Vec<TeamView>,
+    teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,
     /// Whether a login can name groups, by which people can then join.
     joins_by_group: bool,
@@ -61,7 +61,7 @@ async fn load() -> Result<Shown, Refused> {
         joins_by_group: system.providers().iter().any(|provider| provider.sends_groups),
         moment: Moment::load().await?,
         rules: rules::show(&system, &viewer.caller).await?,
-        teams: teams::list(&system, &viewer.caller).await?,
+        teams: teams::choices(&system, &viewer.caller).await?,
         roles: roles.filter(|role| !(role.built_in && role.name == OWNER)).collect(),
         viewer,
     })
@@ -269,7 +269,7 @@ fn AllowCard(providers: Vec<ProviderView>, roles: Vec<OrgRoleView>, sends_groups
 }
 
 #[component]
-fn MapCard(providers: Vec<ProviderView>, teams: Vec<TeamView>, roles: Vec<OrgRoleView>) -> impl IntoView {
+fn MapCard(providers: Vec<ProviderView>, teams: Vec<Ref>, roles: Vec<OrgRoleView>) -> impl IntoView {
     let form = Typed::new(form::of::<MapGroup>());
     let providers = providers.into_iter().filter(|provider| provider.sends_groups).collect();
     view! {

@@ -3,7 +3,7 @@
 
 use super::groups;
 use crate::store::scim::{Lookup, connections, users};
-use crate::store::{Tx, providers};
+use crate::store::{Tx, facts, providers};
 use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};
@@ -30,8 +30,29 @@ impl Managed {
         Self::of(&tx, system, caller.organization).await
     }
 
+    /// The same for one member. It says nothing about the others.
+    ///
+    /// # Errors
+    /// [`Error::Unauthenticated`], [`Error::NotFound`].
+    pub async fn show_member(system: &System, caller: &Caller, member: MemberId) -> Result<Self, Error> {
+        let tx = system.store.read().await?;
+        tx.permissions(caller).await?;
+        facts::roster(&tx, caller.organization).await?.member(member).ok_or(Error::NotFound(t!(errors.member)))?;
+        Self::read(&tx, system, caller.organization, Some(member)).await
+    }
+
     /// That of an organization.
     pub(crate) async fn of(tx: &Tx, system: &System, organization: OrganizationId) -> Result<Self, Error> {
+        Self::read(tx, system, organization, None).await
+    }
+
+    /// That of `only` one member, or of all.
+    async fn read(
+        tx: &Tx,
+        system: &System,
+        organization: OrganizationId,
+        only: Option<MemberId>,
+    ) -> Result<Self, Error> {
         let mut managed = Self::default();
         if system.providers().is_empty() {
             return Ok(managed);
@@ -40,12 +61,16 @@ impl Managed {
         for provider in system.providers() {
             let decided = rules.managed(&provider.issuer);
             if decided != Memberships::default() {
-                for member in groups::known(tx, organization, provider, None).await?.into_keys() {
+                for member in groups::known(tx, organization, provider, only).await?.into_keys() {
                     managed.memberships.entry(member).or_default().push((provider.name.clone(), decided.clone()));
                 }
             }
             let Some(connection) = connections::find(tx, organization, &provider.issuer).await? else { continue };
-            for user in users::find(tx, connection.id, Lookup::All).await? {
+            let sent = match only {
+                Some(member) => Vec::from_iter(users::of_member(tx, connection.id, member).await?),
+                None => users::find(tx, connection.id, Lookup::All).await?,
+            };
+            for user in sent {
                 let by_provider = user.member.map(|member| (member, provider.name.clone()));
                 managed.names.extend(user.resource.attributes.member_name().and(by_provider.clone()));
                 managed.deactivated.extend(by_provider.filter(|_| !user.active));

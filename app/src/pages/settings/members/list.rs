@@ -2,8 +2,8 @@
 
 use governance::Permission;
 use governance::ids::TeamId;
-use governance::wire::Page;
-use governance::wire::directory::{MemberView, TeamView};
+use governance::wire::directory::MemberView;
+use governance::wire::{Page, Ref};
 use leptos::prelude::*;
 use service::directory::members::Filter;
 use service::directory::{members, teams};
@@ -76,7 +76,7 @@ impl Wanted {
     }
 
     /// What narrows the list.
-    fn chips(&self, teams: &[TeamView]) -> Vec<ActiveFilter> {
+    fn chips(&self, teams: &[Ref]) -> Vec<ActiveFilter> {
         let text = self.text.as_ref().map(|text| (field::TEXT, t!(members.search_chip, text = visible(text).0)));
         let team = self.team.map(|id| {
             let name =
@@ -92,7 +92,7 @@ impl Wanted {
 struct Shown {
     viewer: Viewer,
     members: Page<MemberView>,
-    teams: Vec<TeamView>,
+    teams: Vec<Ref>,
     wanted: Wanted,
     /// Whether this is not the first page.
     further: bool,
@@ -109,7 +109,7 @@ async fn load() -> Result<Shown, Refused> {
     let (system, viewer) = (system()?, viewer().await?);
     let further = after.is_some();
     let members = members::find(&system, &viewer.caller, &wanted.filter(), &Seek { after, limit: None }).await?;
-    let teams = teams::list(&system, &viewer.caller).await?;
+    let teams = teams::choices(&system, &viewer.caller).await?;
     Ok(Shown { viewer, members, teams, wanted, further })
 }
 

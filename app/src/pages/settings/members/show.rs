@@ -4,8 +4,9 @@ use governance::Permission;
 use governance::erasure::is_erased;
 use governance::ids::MemberId;
 use governance::impact::Impact;
+use governance::wire::Ref;
 use governance::wire::delegations::DelegationView;
-use governance::wire::directory::{MemberView, OrgRoleView, TeamView};
+use governance::wire::directory::{MemberView, OrgRoleView};
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
 use service::accounts::email::is_verified_of;
@@ -33,7 +34,7 @@ struct Shown {
     member: MemberView,
     /// Whether their email address is verified; absent where nothing can verify it.
     verified: Option<bool>,
-    teams: Vec<TeamView>,
+    teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,
     /// What providers decide.
     managed: Managed,
@@ -61,18 +62,18 @@ async fn load() -> Result<Shown, Refused> {
     };
     let verified = is_verified_of(&system, &viewer.caller, id).await?;
     let verifiable = system.mail_from().is_some() && !is_erased(&member.email);
-    let mut delegations = Vec::new();
-    if viewer.may(Permission::MembersManage) {
-        let all = delegations::list(&system, &viewer.caller).await?.into_iter();
-        delegations.extend(all.filter(|one| [one.delegator.id, one.delegate.id].contains(&member.id)));
-    }
+    let delegations = if viewer.may(Permission::MembersManage) {
+        delegations::of_member(&system, &viewer.caller, id).await?
+    } else {
+        Vec::new()
+    };
     Ok(Shown {
         verified: (verified || verifiable).then_some(verified),
         member,
         impact,
-        managed: Managed::show(&system, &viewer.caller).await?,
+        managed: Managed::show_member(&system, &viewer.caller, id).await?,
         delegations,
-        teams: teams::list(&system, &viewer.caller).await?,
+        teams: teams::choices(&system, &viewer.caller).await?,
         roles: org_roles::list(&system, &viewer.caller).await?,
         moment: Moment::load().await?,
         viewer,
@@ -132,7 +133,7 @@ fn body(shown: Shown) -> impl IntoView {
 }
 
 #[component]
-fn EditCard(member: MemberView, teams: Vec<TeamView>, roles: Vec<OrgRoleView>, managed: Managed) -> impl IntoView {
+fn EditCard(member: MemberView, teams: Vec<Ref>, roles: Vec<OrgRoleView>, managed: Managed) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateMember>());
     let id = MemberId(member.id);
     let (their_teams, teams): (Vec<_>, Vec<_>) =

@@ -21,11 +21,11 @@ use crate::pages::requests::NewRequestPage;
 use crate::pages::resources::ResourcePage;
 use crate::pages::search::SearchPage;
 use crate::pages::settings::{
-    ActionPage, ActionsPage, ClusterPage, ClustersPage, DeliveryPage, EmailPage, EnvironmentPage, InvitationsPage,
-    MemberPage, MembersPage, NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage, NewServiceAccountPage,
-    NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage, ProjectPage, ProjectsPage,
-    ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, TeamPage, TeamsPage, TokensPage,
-    WebhookPage, WebhooksPage,
+    ActionPage, ActionsPage, ClusterPage, ClustersPage, DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage,
+    InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage,
+    NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage,
+    ProjectPage, ProjectsPage, ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, TeamPage,
+    TeamsPage, TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 
@@ -73,6 +73,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings") view=SettingsPage/>
                 <Route path=path!("/settings/members") view=MembersPage/>
                 <Route path=path!("/settings/members/:id") view=MemberPage/>
+                <Route path=path!("/settings/members/:id/deactivate") view=DeactivateMemberPage/>
                 <Route path=path!("/settings/invitations") view=InvitationsPage/>
                 <Route path=path!("/settings/teams") view=TeamsPage/>
                 <Route path=path!("/settings/teams/new") view=NewTeamPage/>

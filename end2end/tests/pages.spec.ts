@@ -109,6 +109,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/settings/new-action",
       ...["tokens", "service-accounts", "webhooks", "email", "organization"].map((list) => `/settings/${list}`),
       ...things,
+      `${things[0]}/deactivate`,
       ...forms,
       "/settings/webhooks/new?preset=security",
       ...(await webhook(page)),

@@ -1,6 +1,6 @@
 // Personal data can be erased, and payloads are kept as long as the organization wants.
 import { expect, test } from "../fixtures";
-import { ask, expectNotice, field, main } from "../support/parts";
+import { expectNotice, field, main } from "../support/parts";
 
 test("an owner erases the data of somebody who left", async ({ owner, join, visit, axe }) => {
   await join({ name: "Ana" });
@@ -8,8 +8,8 @@ test("an owner erases the data of somebody who left", async ({ owner, join, visi
   await owner.getByRole("link", { name: "Ana" }).click();
   // Only of members who left.
   await expect(owner.getByRole("button", { name: "Erase personal data" })).toHaveCount(0);
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Deactivate member…" }), "Deactivate Ana?");
-  await dialog.getByRole("button", { name: "Deactivate member" }).click();
+  await owner.getByRole("link", { name: "Deactivate member…" }).click();
+  await owner.getByRole("button", { name: "Deactivate member" }).click();
   await expectNotice(owner, "Ana was deactivated.");
 
   await field(owner, "Member's name").fill("Anna");

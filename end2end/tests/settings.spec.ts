@@ -46,8 +46,8 @@ test("org roles, and members who hold them", async ({ owner, join, visit, axe })
   await visit(ana, "/audit");
   await expect(main(ana)).toContainText("Ana");
 
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Deactivate member…" }), "Deactivate Ana Ruiz?");
-  await dialog.getByRole("button", { name: "Deactivate member" }).click();
+  await owner.getByRole("link", { name: "Deactivate member…" }).click();
+  await owner.getByRole("button", { name: "Deactivate member" }).click();
   await expectNotice(owner, "Ana Ruiz was deactivated.");
   await ana.goto("/approvals");
   await expect(ana).toHaveURL(/\/login/);
@@ -81,13 +81,14 @@ test("who makes a policy impossible is told before, and asked", async ({ rest, o
   await axe(owner);
 
   await visit(owner, new URL(owner.url()).pathname);
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Deactivate member…" }), "Deactivate Ana?");
-  await expect(dialog).toContainText("This change will block some approvals");
-  await expect(dialog.getByRole("link", { name: "SRE gate" })).toBeVisible();
-  await expect(dialog.getByRole("link", { name: new RegExp(`^#${request.number} `) })).toHaveAttribute("href", `/approvals/${request.id}`);
+  await owner.getByRole("link", { name: "Deactivate member…" }).click();
+  await expect(owner.getByRole("heading", { level: 1 })).toHaveText("Deactivate Ana?");
+  await expect(main(owner)).toContainText("This change will block some approvals");
+  await expect(main(owner).getByRole("link", { name: "SRE gate" })).toBeVisible();
+  await expect(main(owner).getByRole("link", { name: new RegExp(`^#${request.number} `) })).toHaveAttribute("href", `/approvals/${request.id}`);
   await axe(owner);
   expect(await inactive()).toBe(0);
-  await dialog.getByRole("button", { name: "Deactivate member" }).click();
+  await owner.getByRole("button", { name: "Deactivate anyway" }).click();
   await expectNotice(owner, "Ana was deactivated.");
   expect(await inactive()).toBe(1);
 });

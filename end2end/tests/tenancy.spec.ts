@@ -39,6 +39,7 @@ test("another organization's ids lead to the page for what is not there", async 
     `/resources/environment/${production}`,
     `/resources/cluster/${cluster.id}`,
     `/settings/members/${await ids("/members")}`,
+    `/settings/members/${await ids("/members")}/deactivate`,
     `/settings/teams/${await ids("/teams")}`,
     `/settings/org-roles/${await ids("/org-roles")}`,
     `/settings/projects/${project}`,

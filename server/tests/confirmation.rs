@@ -38,13 +38,16 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     bindings::bind(&site.system, &owner, &bind, "", None).await.unwrap();
     let browser = site.signed_in("di@example.com").await;
 
-    let page = format!("/settings/members/{}", bo.member);
+    let member_page = format!("/settings/members/{}", bo.member);
+    let page = format!("{member_page}/deactivate");
+    let viewed = browser.get(&member_page).await.text();
+    assert!(viewed.contains(&format!("href=\"{page}\"")) && !viewed.contains("needs 1 more"), "{viewed}");
     let asked = browser.get(&page).await.text();
     assert!(asked.contains("needs 1 more member of SRE"), "the question names it beforehand: {asked}");
     let id = bo.member.to_string();
     post(&browser, "/forms/members/deactivate", &page, &[("id", &id)]).await;
     let back = browser.get(&page).await.text();
-    assert!(back.contains("Nothing has changed yet") && back.contains("Deactivate anyway"), "{back}");
+    assert!(back.contains("The member is still active") && back.contains("Deactivate anyway"), "{back}");
     assert!(!back.contains("The member wasn't deactivated"), "a preview is no error: {back}");
     assert!(back.contains(&format!("href=\"/approval-policies/{}\"", policy.id)), "{back}");
 
@@ -58,7 +61,7 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     assert!(back.contains("value=\"Reliability\""), "nothing typed is lost: {back}");
 
     let seen = members::impact_of_deactivation(&site.system, &owner, bo.member).await.unwrap().digest().to_string();
-    let page = format!("/settings/members/{}", bo.member);
+    let page = format!("{member_page}/deactivate");
     let other = format!("sha256:{}", "0".repeat(64));
     post(&browser, "/forms/members/deactivate", &page, &[("id", id.as_str()), ("confirmed", &other)]).await;
     assert!(members::show(&site.system, &owner, bo.member).await.unwrap().active, "that is not what was seen");
@@ -66,4 +69,9 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     assert!(asked.contains(&seen), "{asked}");
     post(&browser, "/forms/members/deactivate", &page, &[("id", id.as_str()), ("confirmed", &seen)]).await;
     assert!(!members::show(&site.system, &owner, bo.member).await.unwrap().active);
+
+    // There is nothing to ask about a deactivated member, or about yourself.
+    browser.get(&page).await.assert_header("location", &member_page);
+    let own_page = format!("/settings/members/{}", owner.member);
+    browser.get(&format!("{own_page}/deactivate")).await.assert_header("location", &own_page);
 }

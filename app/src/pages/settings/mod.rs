@@ -24,7 +24,7 @@ pub use clusters::{ClusterPage, ClustersPage, NewClusterPage};
 pub use email::EmailPage;
 pub use environment::EnvironmentPage;
 pub use invitations::InvitationsPage;
-pub use members::{MemberPage, MembersPage};
+pub use members::{DeactivateMemberPage, MemberPage, MembersPage};
 pub use org_roles::{NewOrgRolePage, OrgRolePage, OrgRolesPage};
 pub use organization::OrganizationPage;
 pub use overview::SettingsPage;

@@ -1,7 +1,9 @@
 //! Members.
 
+mod deactivate;
 mod list;
 mod show;
 
+pub use deactivate::DeactivateMemberPage;
 pub use list::MembersPage;
 pub use show::MemberPage;

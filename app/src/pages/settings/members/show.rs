@@ -3,7 +3,6 @@
 use governance::Permission;
 use governance::erasure::is_erased;
 use governance::ids::MemberId;
-use governance::impact::Impact;
 use governance::wire::Ref;
 use governance::wire::delegations::DelegationView;
 use governance::wire::directory::{MemberView, OrgRoleView};
@@ -18,14 +17,13 @@ use words::view;
 use crate::components::ShownOnce;
 use crate::components::accounts::DelegationTable;
 use crate::components::settings::{
-    ConfirmImpact, Destructive, EraseCard, ForewarnedOf, ManagedFields, MemberFacts, MemberState, MembershipFields,
-    RefusedStep, Section, SettingsFrame,
+    ConfirmImpact, EraseCard, ManagedFields, MemberFacts, MemberState, MembershipFields, Section, SettingsFrame,
 };
 use crate::form::Typed;
-use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, TextInput, Variant};
+use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, TextInput, Variant};
 use crate::moment::Moment;
 use crate::server_functions::delegations::EndDelegation;
-use crate::server_functions::members::{CreatePasswordLink, DeactivateMember, ReactivateMember, UpdateMember};
+use crate::server_functions::members::{CreatePasswordLink, ReactivateMember, UpdateMember};
 use crate::session::{Viewer, has_passwords, system, viewer};
 use crate::{Refused, form, page};
 
@@ -38,8 +36,6 @@ struct Shown {
     roles: Vec<OrgRoleView>,
     /// What providers decide.
     managed: Managed,
-    /// What deactivating them would make impossible.
-    impact: Impact,
     /// Those in which they have a part, for who manages members.
     delegations: Vec<DelegationView>,
     moment: Moment,
@@ -55,11 +51,6 @@ async fn load() -> Result<Shown, Refused> {
     let id: MemberId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);
     let member = members::show(&system, &viewer.caller, id).await?;
-    let impact = if member.active && may_deactivate(&viewer, &member) {
-        members::impact_of_deactivation(&system, &viewer.caller, id).await?
-    } else {
-        Impact::default()
-    };
     let verified = is_verified_of(&system, &viewer.caller, id).await?;
     let verifiable = system.mail_from().is_some() && !is_erased(&member.email);
     let delegations = if viewer.may(Permission::MembersManage) {
@@ -70,7 +61,6 @@ async fn load() -> Result<Shown, Refused> {
     Ok(Shown {
         verified: (verified || verifiable).then_some(verified),
         member,
-        impact,
         managed: Managed::show_member(&system, &viewer.caller, id).await?,
         delegations,
         teams: teams::choices(&system, &viewer.caller).await?,
@@ -80,7 +70,7 @@ async fn load() -> Result<Shown, Refused> {
     })
 }
 
-fn may_deactivate(viewer: &Viewer, member: &MemberView) -> bool {
+pub(super) fn may_deactivate(viewer: &Viewer, member: &MemberView) -> bool {
     viewer.may(Permission::MembersManage) && viewer.caller.member.0 != member.id
 }
 
@@ -90,7 +80,7 @@ fn may_erase(viewer: &Viewer, member: &MemberView) -> bool {
 }
 
 fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, member, verified, teams, roles, managed, impact, delegations, moment } = shown;
+    let Shown { viewer, member, verified, teams, roles, managed, delegations, moment } = shown;
     // Nothing about an erased person can change any more.
     let erased = is_erased(&member.email);
     let may = viewer.may(Permission::MembersManage) && !erased;
@@ -109,16 +99,9 @@ fn body(shown: Shown) -> impl IntoView {
         let text = t!(members.link_text, name = member.name);
         view! { <ShownOnce title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
     });
-    let activity = manages.then(|| view! { <ActivityCard member=member.clone() impact deactivated_by /> });
+    let activity = manages.then(|| view! { <ActivityCard member=member.clone() deactivated_by /> });
     view! {
         <SettingsFrame viewer section=Section::Members title=member.name.clone() badges=Some(badges.into_any())>
-            <RefusedStep
-                form={form::of::<DeactivateMember>()}
-                title=t!(members.not_deactivated)
-                anyway=t!(members.deactivate_anyway)
-                action={form::action::<DeactivateMember>()}
-                target=member.id.to_string()
-            />
             <ErrorSummary title=t!(members.not_reactivated) errors={form::of::<ReactivateMember>().problems(&[])} />
             <ErrorSummary title=t!(members.delegation_not_ended) errors={form::of::<EndDelegation>().problems(&[])} />
             {link}
@@ -195,20 +178,16 @@ fn PasswordCard(id: String) -> impl IntoView {
 }
 
 #[component]
-fn ActivityCard(member: MemberView, impact: Impact, deactivated_by: Option<String>) -> impl IntoView {
+fn ActivityCard(member: MemberView, deactivated_by: Option<String>) -> impl IntoView {
     if member.active {
+        let href = format!("/settings/members/{}/deactivate", member.id);
         return EitherOf3::A(view! {
-            <Destructive
-                id="deactivate"
-                title=t!(members.deactivate_title)
-                text=t!(members.deactivate_text)
-                question=t!(members.deactivate_question, name = member.name)
-                action={form::action::<DeactivateMember>()}
-                target=member.id.to_string()
-                icon=Glyph::Ban
-            >
-                <ForewarnedOf impact />
-            </Destructive>
+            <Card title=t!(members.deactivate_title) class="danger-zone">
+                <div class="flex flex-wrap items-center justify-between gap-3">
+                    <p class="flex-1 basis-64 text-muted">{t!(members.deactivate_text)}</p>
+                    <LinkButton href variant=Variant::DangerQuiet icon=Glyph::Ban>{t!(members.deactivate_link)}</LinkButton>
+                </div>
+            </Card>
         });
     }
     if let Some(provider) = deactivated_by {

@@ -1,0 +1,74 @@
+//! `/settings/members/{id}/deactivate`.
+
+use governance::Permission;
+use governance::ids::MemberId;
+use governance::impact::Impact;
+use governance::wire::directory::MemberView;
+use leptos::prelude::*;
+use service::directory::members;
+use words::view;
+
+use super::show::may_deactivate;
+use crate::components::settings::{ForewarnedOf, Section, SettingsFrame};
+use crate::kit::{Button, Card, Crumb, ErrorSummary, Form, FormFooter, LinkButton, Notice, Tone, Variant};
+use crate::pages::settings::reader_with;
+use crate::server_functions::members::DeactivateMember;
+use crate::session::{Viewer, system};
+use crate::{Refused, form, page};
+
+struct Deactivation {
+    viewer: Viewer,
+    member: MemberView,
+    /// What it would make impossible.
+    impact: Impact,
+}
+
+/// Asks whether to deactivate a member, and shows what that would block. Finding that out looks at all members and
+/// pending requests, so the member's own page doesn't do it.
+#[component]
+pub fn DeactivateMemberPage() -> impl IntoView {
+    page::inside(load(), |deactivation| deactivation.map(body))
+}
+
+/// Leads to the member's page if there is nothing to ask.
+async fn load() -> Result<Option<Deactivation>, Refused> {
+    let id: MemberId = page::param("id")?;
+    let (system, viewer) = (system()?, reader_with(Permission::MembersManage).await?);
+    let member = members::show(&system, &viewer.caller, id).await?;
+    if !member.active || !may_deactivate(&viewer, &member) {
+        page::redirect(&format!("/settings/members/{id}"));
+        return Ok(None);
+    }
+    let impact = members::impact_of_deactivation(&system, &viewer.caller, id).await?;
+    Ok(Some(Deactivation { viewer, member, impact }))
+}
+
+fn body(deactivation: Deactivation) -> impl IntoView {
+    let Deactivation { viewer, member, impact } = deactivation;
+    let posted = form::of::<DeactivateMember>();
+    let errors = posted.problems(&[]);
+    let outdated = posted.impact().is_some().then(|| {
+        view! { <Notice tone=Tone::Warn live=true><p>{t!(members.deactivation_changed)}</p></Notice> }
+    });
+    let title = t!(members.deactivate_question, name = member.name);
+    let confirm = if impact.blocks() { t!(members.deactivate_anyway) } else { t!(members.deactivate_title) };
+    let (id, href) = (member.id.to_string(), format!("/settings/members/{}", member.id));
+    let between = vec![Crumb::new(member.name, href.clone())];
+    view! {
+        <SettingsFrame viewer section=Section::Members title between>
+            <ErrorSummary title=t!(members.not_deactivated) errors />
+            {outdated}
+            <Card>
+                <Form action={form::action::<DeactivateMember>()}>
+                    <p>{t!(members.deactivate_text)}</p>
+                    <input type="hidden" name="id" value=id />
+                    <ForewarnedOf impact />
+                    <FormFooter>
+                        <Button variant=Variant::Danger>{confirm}</Button>
+                        <LinkButton href variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>
+                    </FormFooter>
+                </Form>
+            </Card>
+        </SettingsFrame>
+    }
+}

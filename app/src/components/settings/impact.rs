@@ -95,9 +95,9 @@ pub fn ForewarnedOf(
 pub fn RefusedStep(
     /// The form that came back.
     form: Filled,
-    /// "The member wasn't deactivated".
+    /// "The team wasn't deleted".
     title: &'static str,
-    /// "Deactivate anyway".
+    /// "Delete anyway".
     anyway: &'static str,
     /// Where the form posts to.
     action: &'static str,

@@ -127,7 +127,7 @@ impl All {
     }
 
     /// The policies that a request waits for.
-    fn awaited<'a>(&'a self, request: &Unfinished) -> impl Iterator<Item = &'a Policy> {
+    fn awaited(&self, request: &Unfinished) -> impl Iterator<Item = &Policy> {
         let policies = &self.policies;
         request.awaits.iter().filter_map(move |frozen| policies.get(frozen)).map(|policy| &**policy)
     }

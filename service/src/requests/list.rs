@@ -11,6 +11,7 @@ use governance::wire::Page;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestView, Viewer};
 use governance::{Facts, Request, Timestamp};
+use std::collections::BTreeMap;
 
 /// Requests that fit, in the order of the filter. The cursor belongs to that order.
 ///
@@ -49,7 +50,9 @@ async fn list_as(
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
     let Page { items: found, next } = find(&tx, caller, filter, seek, &facts, now).await?;
-    let mut kinds = requests::media_types(&tx, found.iter().map(|request| request.id)).await?;
+    // No list on a page shows them.
+    let ids = found.iter().map(|request| request.id);
+    let mut kinds = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
     drop(tx);
     let (viewer, base_url) = (caller.viewer(), system.base_url().to_owned());
     let roster = facts.roster.clone();

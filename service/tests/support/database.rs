@@ -41,7 +41,9 @@ impl Database {
         match set("TEST_DATABASE_URL") {
             Some(administration) => {
                 let name = format!("countersign_test_{}", Uuid::now_v7().simple());
-                let template = template.map(|template| format!(" TEMPLATE {template}")).unwrap_or_default();
+                // Copying the files is quicker than writing each of their pages to the log.
+                let template =
+                    template.map(|template| format!(" TEMPLATE {template} STRATEGY FILE_COPY")).unwrap_or_default();
                 run(&administration, &format!("CREATE DATABASE {name}{template}")).await;
                 let (server, _) = administration.rsplit_once('/').expect("TEST_DATABASE_URL names a database");
                 Self { url: format!("{server}/{name}"), place: Place::Server { administration, name } }

@@ -4,6 +4,28 @@ import { defineConfig } from "@playwright/test";
 const args = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
 if (process.getuid?.() === 0) args.push("--no-sandbox");
 
+// Pages are gone before optimizing their scripts pays off.
+args.push("--js-flags=--no-turbofan --no-maglev");
+
+// This switch replaces Playwright's, so compare the list with `disabledFeatures` in playwright-core when you update it.
+const DISABLED_BY_PLAYWRIGHT = [
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsUpgrades",
+  "HttpsFirstBalancedModeAutoEnable",
+  "LensOverlay",
+  "MediaRouter",
+  "PaintHolding",
+  "ThirdPartyStoragePartitioning",
+  "AvoidCorsURLLoaderRestartOnRedirect",
+  "OptimizationHints",
+  "NetworkTimeServiceQuerying",
+  "AimEnabled",
+  "PreconnectToSearch",
+];
+// Saves a new frame for each page, and a spare process for each context.
+args.push(`--disable-features=${[...DISABLED_BY_PLAYWRIGHT, "RenderDocument", "SpareRendererForSitePerProcess"].join(",")}`);
+
 export default defineConfig({
   testDir: "tests",
   // Some tests wait for deadlines of up to a minute, so three keep two cores busy.

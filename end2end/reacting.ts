@@ -1,0 +1,134 @@
+// `script/bench reacting`: how soon pages react on a slow connection and a slow CPU. docs/performance.md has the method.
+import { chromium, type Browser, type Page } from "@playwright/test";
+import { DEMO, startServer } from "./support/server";
+
+const RUNS = 5;
+/** 1.6 Mbps down and 750 kbps up, in bytes a second. The latency is the least time from a request to its answer. */
+const NETWORK = { offline: false, latency: 150, downloadThroughput: 200_000, uploadThroughput: 93_750 };
+const CPU_SLOWDOWN = 4;
+/** How long someone reads a page before they follow its link. */
+const READING_MS = 3000;
+const ADMIN = { email: "marcus@northwind.example", password: "northwind-demo" };
+/** Islands without their wasm, and custom elements without their script, as in fixtures.ts. */
+const ASLEEP = 'leptos-island:not(:has([data-hydrated="true"])), :not(:defined, leptos-island, leptos-children)';
+
+/** A page to measure: the page that links to it, and a selector for the link. */
+interface Target {
+  name: string;
+  from: string;
+  link: string;
+}
+
+const TARGETS: Target[] = [
+  { name: "inbox", from: "/", link: 'a[href="/approvals"]' },
+  { name: "request", from: "/approvals", link: 'main a[href^="/approvals/"]' },
+  { name: "new request", from: "/approvals", link: 'a[href="/requests/new"]' },
+  { name: "new policy", from: "/approval-policies", link: 'a[href="/approval-policies/new"]' },
+];
+
+declare global {
+  interface Window {
+    /** Milliseconds from the start of the navigation until the page reacts. */
+    reacting: Promise<number>;
+  }
+}
+
+/** Runs in each page before its own scripts. Waits for the first frame of the whole page in which nothing is asleep. */
+function startClock(asleep: string) {
+  window.reacting = new Promise((resolve) => {
+    // No polling: Leptos waits for an idle moment, and polling would delay that.
+    const check = () => {
+      if (!document.querySelector(asleep)) requestAnimationFrame(() => resolve(performance.now()));
+    };
+    document.addEventListener("DOMContentLoaded", () => {
+      // The scripts of custom elements have run by now.
+      new MutationObserver(check).observe(document, { subtree: true, attributeFilter: ["data-hydrated"] });
+      check();
+    });
+  });
+}
+
+/** A page with an empty cache and no cookies, on the slow connection. `time` measures a navigation on the slow CPU. */
+async function newPage(browser: Browser, baseURL: string) {
+  const page = await browser.newPage({ baseURL });
+  await page.addInitScript(startClock, ASLEEP);
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Network.enable");
+  await devtools.send("Network.emulateNetworkConditions", NETWORK);
+  const time = async (address: string, navigate: () => Promise<unknown>) => {
+    // Not earlier: Chromium keeps a core busy to slow the page down.
+    await devtools.send("Emulation.setCPUThrottlingRate", { rate: CPU_SLOWDOWN });
+    await navigate();
+    await page.waitForURL(address, { waitUntil: "domcontentloaded" });
+    const late = page.waitForTimeout(30_000).then(() => Promise.reject(new Error(`${address} doesn't react`)));
+    return Promise.race([page.evaluate(() => window.reacting), late]);
+  };
+  return { page, time };
+}
+
+async function logIn(page: Page) {
+  await page.goto("/login");
+  await page.locator("#email").fill(ADMIN.email);
+  await page.locator("#password").fill(ADMIN.password);
+  await page.getByRole("button", { name: "Log in", exact: true }).click();
+  await page.waitForURL(({ pathname }) => pathname !== "/login");
+}
+
+/** One run for both columns, each in a browser profile of its own. */
+async function measure(browser: Browser, url: string, target: Target) {
+  const user = await newPage(browser, url);
+  await logIn(user.page);
+  await user.page.goto(target.from);
+  await user.page.waitForTimeout(READING_MS);
+  const link = user.page.locator(target.link).filter({ visible: true }).first();
+  const address = await link.evaluate((link: HTMLAnchorElement) => link.href);
+  const byLink = await user.time(address, () => link.click());
+  const cookies = await user.page.context().cookies();
+  await user.page.close();
+
+  const fresh = await newPage(browser, url);
+  await fresh.page.context().addCookies(cookies);
+  const emptyCache = await fresh.time(address, () => fresh.page.goto(address, { waitUntil: "commit" }));
+  await fresh.page.close();
+  return { emptyCache, byLink };
+}
+
+function median(times: number[]) {
+  const middle = times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)];
+  return String(Math.round(middle ?? NaN));
+}
+
+function printRow(name: string, emptyCache: string, byLink: string) {
+  console.log(`| ${name.padEnd(11)} | ${emptyCache.padStart(11)} | ${byLink.padStart(9)} |`);
+}
+
+async function run(browser: Browser, url: string) {
+  const results = TARGETS.map((target) => ({ target, runs: [] as { emptyCache: number; byLink: number }[] }));
+  // Pages take turns, so a busy moment of the machine doesn't hit all runs of one.
+  for (let turn = 0; turn < RUNS; turn++) {
+    for (const { target, runs } of results) runs.push(await measure(browser, url, target));
+  }
+  console.log(`
+Reacting: milliseconds from the start of a navigation until all islands and custom elements react. Medians of ${RUNS} runs at
+${(NETWORK.downloadThroughput * 8) / 1e6} Mbps, with ${NETWORK.latency} ms of latency and a ${CPU_SLOWDOWN} times slower CPU.
+Empty cache: logged in, but the browser has none of the site's files.
+By a link: starts with an empty cache, logs in, reads the page that links there for ${READING_MS / 1000} seconds, and clicks. Counts from the click.
+`);
+  printRow("page", "empty cache", "by a link");
+  console.log("|-------------|------------:|----------:|");
+  for (const { target, runs } of results) {
+    printRow(target.name, median(runs.map(({ emptyCache }) => emptyCache)), median(runs.map(({ byLink }) => byLink)));
+  }
+}
+
+async function main() {
+  const server = await startServer(DEMO);
+  try {
+    const browser = await chromium.launch({ executablePath: process.env.CHROMIUM || undefined, args: ["--disable-gpu"] });
+    await run(browser, server.url).finally(() => browser.close());
+  } finally {
+    await server.stop();
+  }
+}
+
+void main();

@@ -81,6 +81,41 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
   await expectNotice(owner, "Policy created.");
 });
 
+test("nothing that is typed or clicked before the wasm arrives is lost", async ({ rest, owner, islands }) => {
+  await api(rest);
+  await groups(rest);
+  let release = () => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await owner.route("**/*.wasm", (route) => released.then(() => route.continue()));
+  const sre = choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ });
+
+  await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
+  await field(owner, "Name").fill("Early");
+  await bindLater(owner, /^Environment/);
+  // Until the wasm is there, the server draws the preview.
+  await field(owner, "Approvals").fill("2");
+  await owner.getByRole("button", { name: "Preview" }).click();
+  await expect(aside(owner)).toContainText("2 approvals");
+  await owner.waitForLoadState("domcontentloaded");
+
+  await field(owner, "Approvals").fill("3");
+  await sre.check();
+  await unfold(owner, "Environments, labels, days and hours");
+  await picker(owner, "Environments").fill("production");
+  await picker(owner, "Environments").press("Enter");
+  await field(owner, "Description").pressSequentially("Half a sen");
+  await expect(owner.locator("[data-hydrated]")).toHaveCount(0);
+
+  release();
+  await islands(owner);
+  await expect(aside(owner)).toContainText(/production.* 3 approvals, including 1 from SRE/);
+  await owner.keyboard.type("tence");
+  await expect(field(owner, "Description")).toHaveValue("Half a sentence");
+  await expect(field(owner, "Name")).toHaveValue("Early");
+  await expect(sre).toBeChecked();
+  await expect(choices(owner, "Environments").getByRole("checkbox", { name: "production" })).toBeChecked();
+});
+
 /** So many that they are searched for. */
 const TEAMS = ["SRE", "platform", "payments", "mobile", "data", "web", "search", "identity", "billing", "growth", "support", "infra", "tools"];
 

@@ -116,6 +116,30 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await expect(choices(owner, "Environments").getByRole("checkbox", { name: "production" })).toBeChecked();
 });
 
+test("the list of policies prefetches the editor, but not for readers or browsers that save data", async ({ owner, join, visit }) => {
+  /** The paths of the built scripts and wasm that the list loads within a minute. */
+  const prefetched = async (page: Page) => {
+    const paths: string[] = [];
+    page.on("request", (request) => paths.push(new URL(request.url()).pathname));
+    await visit(page, "/approval-policies");
+    await page.clock.fastForward(60_000);
+    // Requests are reported in order, so all earlier ones are known after this one.
+    await Promise.all([page.waitForRequest("**/healthz"), page.evaluate(() => void fetch("/healthz"))]);
+    return paths.filter((path) => /^\/pkg\/.*\.(js|wasm)$/.test(path));
+  };
+  const reader = await join({ name: "Ana" });
+  for (const page of [owner, reader]) await page.clock.install();
+  expect(await prefetched(reader)).toEqual([]);
+
+  const files = await prefetched(owner);
+  await visit(owner, "/approval-policies/new");
+  const links = owner.locator("link[rel=modulepreload], link[rel=preload]");
+  expect(files).toEqual(await links.evaluateAll((links) => links.map((link) => link.getAttribute("href"))));
+
+  await owner.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
+  expect(await prefetched(owner)).toEqual([]);
+});
+
 /** So many that they are searched for. */
 const TEAMS = ["SRE", "platform", "payments", "mobile", "data", "web", "search", "identity", "billing", "growth", "support", "infra", "tools"];
 

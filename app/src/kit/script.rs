@@ -21,6 +21,16 @@ pub fn Script(
     view! { <script type="module" src=format!("/{}", versioned(name, text))></script> }
 }
 
+/// The script of [`PrefetchWasm`]. The server keeps the addresses of the wasm in a page that names it.
+pub const PREFETCH_WASM: &str = "prefetch-wasm.js";
+
+/// Loads the wasm into the browser's cache once the page is idle, unless the browser saves data. Use it where the reader's
+/// next page is likely the policy editor.
+#[component]
+pub fn PrefetchWasm() -> impl IntoView {
+    view! { <Script name=PREFETCH_WASM text=include_str!("../../../public/prefetch-wasm.js") /> }
+}
+
 /// The name of a file with its version. That changes with the text, so no browser keeps an old file.
 pub fn versioned(name: &str, text: &str) -> String {
     let mut hasher = DefaultHasher::new();

@@ -1,4 +1,4 @@
-//! What a browser loads to run a page: its scripts and wasm, compressed.
+//! What a browser loads to run a page: its scripts and wasm, compressed. And what it loads later, for the next page.
 
 use crate::client::Client;
 use crate::demo::Demo;
@@ -28,23 +28,36 @@ pub async fn measure(demo: &Demo, folder: &Path) -> Result<()> {
     let mut rows = Vec::new();
     for (name, page) in pages {
         let who = demo.person("marcus");
-        let (mut scripts, mut wasm) = (0, 0);
-        for file in files(&client.text(page, who).await?) {
+        let html = client.text(page, who).await?;
+        let prefetched = prefetched(&html);
+        let (mut scripts, mut wasm, mut later) = (0, 0, 0);
+        for file in files(&html) {
             let size = client.get(&file, who).await?.body().len();
-            if file.contains(".wasm") {
+            if prefetched.contains(&file) {
+                later += size;
+            } else if file.contains(".wasm") {
                 wasm += size;
             } else {
                 scripts += size;
             }
         }
-        rows.push(vec![name.to_owned(), scripts.to_string(), wasm.to_string(), (scripts + wasm).to_string()]);
+        let mut row = vec![name.to_owned()];
+        row.extend([scripts, wasm, scripts + wasm, later].map(|bytes: usize| bytes.to_string()));
+        rows.push(row);
     }
     print_table(
-        "Pages: compressed bytes that a browser loads to run them.",
-        &["page", "scripts", "wasm", "sum"],
+        "Pages: compressed bytes that a browser loads to run them. Later: what it prefetches for the editor once idle.",
+        &["page", "scripts", "wasm", "sum", "later"],
         &rows,
     );
     Ok(())
+}
+
+/// The files that `public/prefetch-wasm.js` loads once the page is idle. The page reacts without them.
+fn prefetched(html: &str) -> BTreeSet<String> {
+    let template =
+        html.split_once(r#"<template id="wasm-files">"#).and_then(|(_, rest)| rest.split_once("</template>"));
+    template.map(|(links, _)| files(links)).unwrap_or_default()
 }
 
 /// The addresses of scripts and wasm that a page names, in attributes or in a script of its own.

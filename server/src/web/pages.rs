@@ -3,6 +3,7 @@
 use std::any::Any;
 
 use app::form::Flash;
+use app::kit::script::PREFETCH_WASM;
 use app::session::{DemoLogins, Visit};
 use axum::body::{Body, to_bytes};
 use axum::extract::State;
@@ -102,22 +103,28 @@ async fn without_idle_scripts(response: Response) -> Response {
     };
     let Ok(html) = str::from_utf8(&bytes) else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
     let reacts = site::has_wasm() && html.contains("<leptos-island");
-    let html = if reacts { html.to_owned() } else { strip_scripts(html) };
+    let prefetches = site::has_wasm() && html.contains(PREFETCH_WASM);
+    let html = if reacts { html.to_owned() } else { strip_scripts(html, prefetches) };
     parts.headers.remove(header::CONTENT_LENGTH);
     Response::from_parts(parts, Body::from(html))
 }
 
 /// Cuts what `HydrationScripts` wrote (from its first preload to the end of its script), and what
 /// Leptos adds after the document for resources to wake up from.
-fn strip_scripts(html: &str) -> String {
+///
+/// With `keep_links`, the preloads stay in a template, where they load nothing. `public/prefetch-wasm.js` reads them.
+fn strip_scripts(html: &str, keep_links: bool) -> String {
     let document = html.find("</html>").map_or(html, |end| &html[..end + "</html>".len()]);
     let cut = document.find("<link rel=\"modulepreload\"").and_then(|start| {
         let module = start + document[start..].find("<script type=\"module\"")?;
         let end = module + document[module..].find("</script>")? + "</script>".len();
-        Some((start, end))
+        Some((&document[..start], &document[start..module], &document[end..]))
     });
     match cut {
-        Some((start, end)) => format!("{}{}", &document[..start], &document[end..]),
+        Some((before, links, after)) if keep_links => {
+            format!(r#"{before}<template id="wasm-files">{links}</template>{after}"#)
+        }
+        Some((before, _, after)) => format!("{before}{after}"),
         None => document.to_owned(),
     }
 }
@@ -125,6 +132,15 @@ fn strip_scripts(html: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_page_without_islands_keeps_the_links_to_the_wasm_only_to_prefetch_it() {
+        let links = r#"<link rel="modulepreload" href="/pkg/a.js"><link rel="preload" href="/pkg/a.wasm">"#;
+        let page = |head: &str| format!("<html><head>{head}</head></html>");
+        let rendered = page(&format!(r#"{links}<script type="module">start()</script>"#));
+        assert_eq!(strip_scripts(&rendered, false), page(""));
+        assert_eq!(strip_scripts(&rendered, true), page(&format!(r#"<template id="wasm-files">{links}</template>"#)));
+    }
 
     #[test]
     fn an_address_loses_what_is_empty_and_keeps_the_rest_as_it_stands() {

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use service::home::SetUp;
 use words::view;
 
-use crate::kit::{Card, Glyph, Icon, LinkButton, Size, Variant};
+use crate::kit::{Card, Glyph, Icon, LinkButton, PrefetchWasm, Size, Variant};
 use crate::session::Viewer;
 
 /// One step.
@@ -66,6 +66,7 @@ pub fn Checklist(
     pending: bool,
     viewer: Viewer,
 ) -> impl IntoView {
+    let policy_is_next = set_up.has_target && !set_up.is_protected && viewer.may(Permission::PoliciesManage);
     let steps = steps(set_up, pending);
     let done = steps.iter().filter(|step| step.done).count();
     let next = steps.iter().position(|step| !step.done && viewer.may(step.needs));
@@ -93,5 +94,6 @@ pub fn Checklist(
         <Card title=t!(home.checklist_title) description flush=true>
             <ol class="steps">{items}</ol>
         </Card>
+        {policy_is_next.then(|| view! { <PrefetchWasm /> })}
     }
 }

@@ -12,7 +12,7 @@ use words::view;
 
 use crate::components::policies::{FindingsSummary, PolicyList, Presets};
 use crate::components::settings::SameNames;
-use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, Tab, Tabs, Variant};
+use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, PrefetchWasm, Tab, Tabs, Variant};
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
@@ -97,6 +97,7 @@ fn body(
             <SameNames kind=t!(policies.same_names_kind) things=named />
             {list}
             {more.map(|more| view! { <div class="actions">{more}</div> })}
+            {manages.then(|| view! { <PrefetchWasm /> })}
         </div>
     }
 }

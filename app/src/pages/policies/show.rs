@@ -19,7 +19,9 @@ use crate::components::policies::{
     PendingNotices, RECENT, RecentVersions, WaitingChange, about,
 };
 use crate::form;
-use crate::kit::{Badge, Card, Choice, EmptyState, ErrorSummary, Glyph, LinkButton, Notice, PageHeader, Tone, Variant};
+use crate::kit::{
+    Badge, Card, Choice, EmptyState, ErrorSummary, Glyph, LinkButton, Notice, PageHeader, PrefetchWasm, Tone, Variant,
+};
 use crate::moment::Moment;
 use crate::pages::waiting::waiting;
 use crate::server_functions::policies::archive::ArchivePolicy;
@@ -133,6 +135,7 @@ fn body(data: PolicyPageData) -> impl IntoView {
             <LinkButton href=format!("/approval-policies/{id}/edit") variant=Variant::Primary icon=Glyph::Pencil>{t!(policies.edit)}</LinkButton>
         }
     });
+    let prefetch = actions.is_some().then(|| view! { <PrefetchWasm /> });
     let (description, named) = (policy.body.description.clone(), name.clone());
     let problems = form::of::<ArchivePolicy>().problems(&[]);
     view! {
@@ -147,6 +150,7 @@ fn body(data: PolicyPageData) -> impl IntoView {
             />
             <ErrorSummary errors=problems title=t!(policies.archive_failed) />
             {waiting.map(|request| view! { <WaitingChange request /> })}
+            {prefetch}
             <PendingNotices changes=pending policy=id />
             <OlderVersions id count=older />
             {archived.then(|| view! {

@@ -4,7 +4,7 @@ use super::{expired_part, pair_part};
 use crate::Error;
 use crate::store::entities::insight_requests::{ActiveModel as RequestRow, Entity as Requests};
 use crate::store::entities::{events, insight_days as days, insight_progress as progress, organizations};
-use crate::store::{CHUNK, Tx, json};
+use crate::store::{Tx, json};
 use chrono::NaiveDate;
 use governance::event::EventKind;
 use governance::ids::{MemberId, OrganizationId, ProjectId, RequestId};
@@ -14,6 +14,9 @@ use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 use std::collections::BTreeMap;
 use uuid::Uuid;
+
+/// The most rows or ids in one statement.
+const BATCH: usize = 128;
 
 /// Events of one organization: those after the first sequence, up to the second.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,7 +81,7 @@ pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Err
         .await?;
     type Row = (Uuid, i64, Timestamp, Option<Uuid>, Option<Uuid>, String);
     let mut stories: BTreeMap<Uuid, Vec<Told>> = BTreeMap::new();
-    for ids in ids.chunks(CHUNK) {
+    for ids in batches(&ids) {
         let rows: Vec<Row> = Entity::find()
             .select_only()
             .columns([C::RequestId, C::Sequence, C::At, C::ActorId, C::ProjectId, C::Happening])
@@ -159,7 +162,7 @@ async fn count_day(
         .update_column(days::Column::Counts)
         .to_owned();
     days::Entity::insert(row).on_conflict(again).exec_without_returning(&**tx).await?;
-    for rows in rows.chunks(CHUNK) {
+    for rows in batches(&rows) {
         Requests::insert_many(rows.to_vec()).exec_without_returning(&**tx).await?;
     }
     Ok(())
@@ -204,7 +207,7 @@ async fn list_expired_and_pairs(
             rows.push(request_row(organization, part, day, *id, ended.first_review, ended.seconds)?);
         }
     }
-    for rows in rows.chunks(CHUNK) {
+    for rows in batches(&rows) {
         let once = OnConflict::columns([C::OrganizationId, C::PartId, C::Day, C::RequestId]).do_nothing().to_owned();
         Requests::insert_many(rows.to_vec()).on_conflict(once).exec_without_returning(&**tx).await?;
     }
@@ -227,4 +230,29 @@ fn request_row(
         review_seconds: Set(review_seconds.map(i64::try_from).transpose().map_err(Error::internal)?),
         decision_seconds: Set(i64::try_from(decision_seconds).map_err(Error::internal)?),
     })
+}
+
+/// Splits items into batches whose lengths are powers of two. Each connection keeps a prepared statement for every length,
+/// and a long one takes 100 kB.
+fn batches<T>(mut items: &[T]) -> Vec<&[T]> {
+    let mut batches = Vec::new();
+    while let Some(power) = items.len().min(BATCH).checked_ilog2() {
+        let (batch, rest) = items.split_at(2_usize.pow(power));
+        batches.push(batch);
+        items = rest;
+    }
+    batches
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn batches_hold_every_item_in_few_lengths() {
+        let items: Vec<u32> = (0..301).collect();
+        assert_eq!(batches(&items).iter().map(|batch| batch.len()).collect::<Vec<_>>(), [128, 128, 32, 8, 4, 1]);
+        assert_eq!(batches(&items).concat(), items);
+        assert!(batches(&items[..0]).is_empty());
+    }
 }

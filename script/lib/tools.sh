@@ -21,6 +21,17 @@ ensure_rust() {
     command -v rustup >/dev/null || fail "The wasm32-unknown-unknown target is missing, and there is no rustup to add it with."
     (cd "$ROOT" && step "Adding the wasm32 target" rustup target add wasm32-unknown-unknown)
   fi
+  forget_other_checkout
+}
+
+# Checkouts share what is compiled, and cargo only compares times. So it would use what another checkout compiled later, with that
+# checkout's code and paths. All our crates depend on `words`.
+forget_other_checkout() {
+  local mark="$CARGO_TARGET_DIR/checkout"
+  [ "$(cat "$mark" 2>/dev/null)" != "$ROOT" ] || return 0
+  touch "$ROOT/words/src/lib.rs"
+  mkdir -p "$CARGO_TARGET_DIR"
+  printf '%s' "$ROOT" >"$mark"
 }
 
 ensure_build_tools() {

@@ -147,7 +147,8 @@ impl Run {
     async fn over(self, tx: &Tx, system: &System, caller: &Caller, facts: Facts) -> Result<ReplayView, Error> {
         let until = system.now();
         let since = until - TimeDelta::days(self.days.into());
-        let mut reader = replay::Reader::new(caller.organization, self.known_as, since);
+        let period = replay::Period::find(tx, caller.organization, since).await?;
+        let mut reader = replay::Reader::new(period, self.known_as);
         let (send, mut batches) = mpsc::channel::<Vec<Past>>(1);
         // One batch is looked at, off the threads that serve requests, while the next one is read.
         let looking = tokio::task::spawn_blocking(move || {
@@ -171,7 +172,7 @@ impl Run {
         }
         drop(send);
         let (run, facts, tally) = looking.await.map_err(Error::internal)?;
-        let pace = replay::pace(tx, caller.organization, since).await?;
+        let pace = replay::pace(tx, period).await?;
         Ok(ReplayView {
             days: run.days,
             since,

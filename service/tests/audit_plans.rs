@@ -33,7 +33,7 @@ async fn busy() -> (World, Cast) {
 }
 
 /// How the database would answer a statement, line by line.
-async fn plan(tx: &Tx, query: &SelectStatement) -> Vec<String> {
+pub async fn plan(tx: &Tx, query: &SelectStatement) -> Vec<String> {
     let backend = tx.get_database_backend();
     let statement = backend.build(query);
     let (explain, column) = match backend {

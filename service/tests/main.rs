@@ -45,6 +45,7 @@ mod preview;
 mod protected_actions;
 mod races;
 mod reminders;
+mod replay_plans;
 mod requests;
 mod resources;
 mod review_many;

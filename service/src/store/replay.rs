@@ -10,8 +10,11 @@ use governance::policy::Matched;
 use governance::replay::{Pace, Past, Then};
 use governance::resources::Target;
 use governance::{Action, Timestamp};
-use sea_orm::sea_query::{Expr, Query, SelectStatement, SimpleExpr};
-use sea_orm::{ColumnTrait, Condition, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::sea_query::{Expr, Func, Query, SelectStatement, SimpleExpr};
+use sea_orm::{
+    ColumnTrait, Condition, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select,
+};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -24,15 +27,73 @@ const BATCH: u64 = 5_000;
 const REMEMBERED: usize = 1_000;
 
 /// From how many decisions the pace is observed at most.
-const DECISIONS: u64 = 1_000;
+const DECISIONS: usize = 1_000;
 
-/// The requests that were opened in a span of time, the newest first.
+/// An organization's history from an instant on.
+#[derive(Clone, Copy, Debug)]
+pub struct Period {
+    organization: OrganizationId,
+    since: Timestamp,
+    /// No event of the period has a lower sequence.
+    first_sequence: i64,
+}
+
+impl Period {
+    /// Finds where the period starts in the audit log.
+    ///
+    /// # Errors
+    /// Only internal ones.
+    pub async fn find(tx: &Tx, organization: OrganizationId, since: Timestamp) -> Result<Self, Error> {
+        // Clocks can jump back, so the earliest event isn't always the first. Adding zero keeps PostgreSQL from
+        // looking for the minimum from the start of the log.
+        let lowest: Option<Option<i64>> = events::Entity::find()
+            .select_only()
+            .expr(Func::min(Expr::col(events::Column::Sequence).add(0_i64)))
+            .filter(events::Column::OrganizationId.eq(organization.0))
+            .filter(events::Column::At.gte(since))
+            .into_tuple()
+            .one(&**tx)
+            .await?;
+        Ok(Self { organization, since, first_sequence: lowest.flatten().unwrap_or(i64::MAX) })
+    }
+
+    /// The period's events of one kind, read through the index of kinds. No columns are selected yet.
+    fn events(self, kind: EventKind) -> Select<events::Entity> {
+        // With a plain comparison, SQLite takes the index of times and reads the events of all kinds.
+        let in_period = events::Column::At.gte(self.since).eq(true);
+        events::Entity::find()
+            .select_only()
+            .filter(events::Column::OrganizationId.eq(self.organization.0))
+            .filter(events::Column::Kind.eq(kind.key()))
+            .filter(events::Column::Sequence.gte(self.first_sequence))
+            .filter(in_period)
+    }
+
+    /// The latest decisions of one kind on the period's requests that required approval: sequence, request and time.
+    pub fn decisions(self, kind: EventKind) -> Select<events::Entity> {
+        let gated = Query::select()
+            .expr(Expr::value(1))
+            .from(requests::Entity)
+            .and_where(
+                Expr::col((requests::Entity, requests::Column::Id)).equals((events::Entity, events::Column::RequestId)),
+            )
+            .and_where(Expr::col((requests::Entity, requests::Column::Gate)).eq(Gate::Pending.word()))
+            .and_where(Expr::col((requests::Entity, requests::Column::OpenedAt)).gte(self.since))
+            .to_owned();
+        self.events(kind)
+            .columns([events::Column::Sequence, events::Column::RequestId, events::Column::At])
+            .filter(Expr::exists(gated))
+            .order_by_desc(events::Column::Sequence)
+            .limit(DECISIONS as u64)
+    }
+}
+
+/// The requests that were opened in a period, the newest first.
 #[derive(Debug)]
 pub struct Reader {
-    organization: OrganizationId,
+    period: Period,
     /// The policy whose part in them is asked for.
     policy: Option<TemplateId>,
-    since: Timestamp,
     /// Where the last batch ended.
     before: Option<(Timestamp, i64)>,
     known: HashMap<String, Frozen>,
@@ -63,9 +124,9 @@ type Row = (
 );
 
 impl Reader {
-    /// Reads what was opened since an instant. `policy` is the one whose part in it is asked for.
-    pub fn new(organization: OrganizationId, policy: Option<TemplateId>, since: Timestamp) -> Self {
-        Self { organization, policy, since, before: None, known: HashMap::new() }
+    /// Reads what was opened in a period. `policy` is the one whose part in it is asked for.
+    pub fn new(period: Period, policy: Option<TemplateId>) -> Self {
+        Self { period, policy, before: None, known: HashMap::new() }
     }
 
     /// The next requests; none at the end.
@@ -73,6 +134,15 @@ impl Reader {
     /// # Errors
     /// Only internal ones.
     pub async fn next(&mut self, tx: &Tx) -> Result<Vec<Past>, Error> {
+        let rows: Vec<Row> = self.batch().into_tuple().all(&**tx).await?;
+        if let Some((_, number, .., at, _, _)) = rows.last() {
+            self.before = Some((*at, *number));
+        }
+        rows.into_iter().map(|row| self.past(row)).collect()
+    }
+
+    /// The query for the next requests.
+    pub fn batch(&self) -> Select<requests::Entity> {
         let mut query = requests::Entity::find()
             .select_only()
             .columns([
@@ -86,36 +156,21 @@ impl Reader {
             .expr(touches())
             .columns([requests::Column::RequesterId, requests::Column::OpenedAt, requests::Column::Gate])
             .expr(self.frozen())
-            .filter(requests::Column::OrganizationId.eq(self.organization.0))
-            .filter(requests::Column::OpenedAt.gte(self.since));
+            .filter(requests::Column::OrganizationId.eq(self.period.organization.0))
+            .filter(requests::Column::OpenedAt.gte(self.period.since));
         if let Some((at, number)) = self.before {
             let earlier =
                 Condition::any().add(requests::Column::OpenedAt.lt(at)).add(requests::Column::Number.lt(number));
             query = query.filter(requests::Column::OpenedAt.lte(at)).filter(earlier);
         }
-        let rows: Vec<Row> = query
-            .order_by_desc(requests::Column::OpenedAt)
-            .order_by_desc(requests::Column::Number)
-            .limit(BATCH)
-            .into_tuple()
-            .all(&**tx)
-            .await?;
-        if let Some((_, number, .., at, _, _)) = rows.last() {
-            self.before = Some((*at, *number));
-        }
-        rows.into_iter().map(|row| self.past(row)).collect()
+        query.order_by_desc(requests::Column::OpenedAt).order_by_desc(requests::Column::Number).limit(BATCH)
     }
 
     /// The frozen policies, of those requests only in which the policy had a part or that were
     /// re-evaluated.
     fn frozen(&self) -> SimpleExpr {
-        let reevaluated = Query::select()
-            .column((events::Entity, events::Column::RequestId))
-            .from(events::Entity)
-            .and_where(Expr::col((events::Entity, events::Column::OrganizationId)).eq(self.organization.0))
-            .and_where(Expr::col((events::Entity, events::Column::Kind)).eq(EventKind::RequestReevaluated.key()))
-            .and_where(Expr::col((events::Entity, events::Column::At)).gte(self.since))
-            .to_owned();
+        let reevaluated =
+            self.period.events(EventKind::RequestReevaluated).column(events::Column::RequestId).into_query();
         let mut wanted = Condition::any().add(requests::Column::Id.in_subquery(reevaluated));
         if let Some(policy) = self.policy {
             wanted = wanted.add(Expr::exists(part(policy)));
@@ -229,35 +284,21 @@ pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<B
     rows.into_iter().map(told).collect()
 }
 
-/// How long the latest decisions took, of gated requests that were opened since an instant.
+/// How long the latest decisions took, of gated requests that were opened in a period.
 ///
 /// # Errors
 /// Only internal ones.
-pub async fn pace(tx: &Tx, organization: OrganizationId, since: Timestamp) -> Result<Option<Pace>, Error> {
-    let gated = Query::select()
-        .expr(Expr::value(1))
-        .from(requests::Entity)
-        .and_where(
-            Expr::col((requests::Entity, requests::Column::Id)).equals((events::Entity, events::Column::RequestId)),
-        )
-        .and_where(Expr::col((requests::Entity, requests::Column::Gate)).eq(Gate::Pending.word()))
-        .and_where(Expr::col((requests::Entity, requests::Column::OpenedAt)).gte(since))
-        .to_owned();
-    let decided = [EventKind::RequestApproved, EventKind::RequestRejected].map(EventKind::key);
-    let rows: Vec<(Uuid, Timestamp)> = events::Entity::find()
-        .select_only()
-        .columns([events::Column::RequestId, events::Column::At])
-        .filter(events::Column::OrganizationId.eq(organization.0))
-        .filter(events::Column::Kind.is_in(decided))
-        .filter(events::Column::At.gte(since))
-        .filter(Expr::exists(gated))
-        .order_by_desc(events::Column::Sequence)
-        .limit(DECISIONS)
-        .into_tuple()
-        .all(&**tx)
-        .await?;
+pub async fn pace(tx: &Tx, period: Period) -> Result<Option<Pace>, Error> {
+    let mut rows = Vec::new();
+    // The index is in order only within one kind.
+    for kind in [EventKind::RequestApproved, EventKind::RequestRejected] {
+        let latest: Vec<(i64, Uuid, Timestamp)> = period.decisions(kind).into_tuple().all(&**tx).await?;
+        rows.extend(latest);
+    }
+    rows.sort_unstable_by_key(|(sequence, ..)| Reverse(*sequence));
+    rows.truncate(DECISIONS);
     // The newest come first, so the decision that stays is the first one.
-    let decided: BTreeMap<RequestId, Timestamp> = rows.into_iter().map(|(id, at)| (RequestId(id), at)).collect();
+    let decided: BTreeMap<RequestId, Timestamp> = rows.into_iter().map(|(_, id, at)| (RequestId(id), at)).collect();
     let opened = told(tx, decided.keys().copied()).await?;
     let took = decided.iter().filter_map(|(id, at)| Some(*at - opened.get(id)?.opened_at));
     Ok(Pace::of(took.collect()))

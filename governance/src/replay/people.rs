@@ -22,7 +22,8 @@ pub(super) struct People<'a> {
 
 #[derive(Debug)]
 struct Versus {
-    differ: BTreeSet<MemberId>,
+    gained: BTreeSet<MemberId>,
+    lost: BTreeSet<MemberId>,
     quorum: bool,
 }
 
@@ -35,21 +36,27 @@ impl<'a> People<'a> {
     pub(super) fn differ(&mut self, then: &Policy, requester: MemberId) -> bool {
         let own = self.own_vote(then, requester) != self.own_vote(self.policy, requester);
         let versus = self.versus(then);
-        versus.quorum || own || versus.differ.iter().any(|member| *member != requester)
+        versus.quorum || own || versus.gained.iter().chain(&versus.lost).any(|member| *member != requester)
     }
 
     /// What differs.
     pub(super) fn change(&mut self, id: RequestId, then: &Policy, requester: MemberId) -> Listed {
-        let quorum = self.versus(then).quorum;
-        let of = |policy: &Policy| -> BTreeSet<MemberId> {
-            eligible(policy, Some(requester), self.roster).map(|(member, _)| member.id).collect()
+        let (before, after) = (self.own_vote(then, requester), self.own_vote(self.policy, requester));
+        let versus = self.versus(then);
+        let with_requester = |members: &BTreeSet<MemberId>, included: bool| -> Vec<MemberId> {
+            let mut members = members.clone();
+            if included {
+                members.insert(requester);
+            } else {
+                members.remove(&requester);
+            }
+            members.into_iter().collect()
         };
-        let (before, after) = (of(then), of(self.policy));
         Listed {
             id,
-            gained: after.difference(&before).copied().collect(),
-            lost: before.difference(&after).copied().collect(),
-            quorum,
+            gained: with_requester(&versus.gained, after && !before),
+            lost: with_requester(&versus.lost, before && !after),
+            quorum: versus.quorum,
         }
     }
 
@@ -58,9 +65,13 @@ impl<'a> People<'a> {
     }
 
     fn versus(&mut self, then: &Policy) -> &Versus {
-        self.known.entry(then.version).or_insert_with(|| Versus {
-            differ: everybody(then, self.roster).symmetric_difference(&self.eligible).copied().collect(),
-            quorum: then.template.quorum != self.policy.template.quorum,
+        self.known.entry(then.version).or_insert_with(|| {
+            let before = everybody(then, self.roster);
+            Versus {
+                gained: self.eligible.difference(&before).copied().collect(),
+                lost: before.difference(&self.eligible).copied().collect(),
+                quorum: then.template.quorum != self.policy.template.quorum,
+            }
         })
     }
 }

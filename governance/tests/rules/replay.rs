@@ -98,6 +98,22 @@ fn whether_approvers_differ_is_asked_for_the_requester_of_each_request() {
     assert_eq!(difference(&version, &Past { requester: ANA, ..past }, &facts), Some(Difference::AsksOthers));
 }
 
+#[test]
+fn the_requester_is_listed_only_if_their_own_approval_changes() {
+    let own = needs_with(1, |policy| policy.template.requester_can_approve = true);
+    let ana = needs_with(1, |policy| policy.template.approvers = only(&[ANA]));
+    let listed = |then: &Policy, version: &Policy| {
+        let facts = everywhere([then.clone()]);
+        let mut replay = Replay::new(version, &[Place::Organization], &facts);
+        replay.see(&past(&facts, then));
+        replay.tally.groups[&Difference::AsksOthers].listed[0].clone()
+    };
+    assert_eq!(listed(&needs(1), &own).gained, [EL]);
+    assert_eq!(listed(&own, &needs(1)).lost, [EL]);
+    assert!(!listed(&needs(1), &ana).lost.contains(&EL));
+    assert!(!listed(&ana, &needs(1)).gained.contains(&EL));
+}
+
 fn everyone_but_el(facts: &Facts) -> Vec<MemberId> {
     facts.roster.members().map(|member| member.id).filter(|id| *id != EL).collect()
 }

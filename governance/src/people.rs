@@ -81,6 +81,8 @@ struct Everyone {
     reviewers: Vec<MemberId>,
     /// How many members hold each role, active or not.
     holders: BTreeMap<OrgRoleId, usize>,
+    /// The members of each team, active or not.
+    all_in_team: BTreeMap<TeamId, Vec<MemberId>>,
     accounts: BTreeMap<MemberId, ServiceAccount>,
     /// The members by their names at code hosts, which are in lower case.
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
@@ -114,8 +116,13 @@ impl Roster {
                 everyone.reviewers.push(member.id);
             }
         }
-        for role in everyone.members.values().flat_map(|member| &member.roles) {
-            *everyone.holders.entry(*role).or_default() += 1;
+        for member in everyone.members.values() {
+            for team in &member.teams {
+                everyone.all_in_team.entry(*team).or_default().push(member.id);
+            }
+            for role in &member.roles {
+                *everyone.holders.entry(*role).or_default() += 1;
+            }
         }
         Self { everyone: Shared::from(everyone), delegations: Shared::default() }
     }
@@ -187,6 +194,11 @@ impl Roster {
     /// The active members of a team, in the order of their ids.
     pub fn in_team(&self, id: TeamId) -> &[MemberId] {
         self.everyone.in_team.get(&id).map_or(&[], Vec::as_slice)
+    }
+
+    /// The members of a team, active or not, in the order of their ids.
+    pub fn all_in_team(&self, id: TeamId) -> &[MemberId] {
+        self.everyone.all_in_team.get(&id).map_or(&[], Vec::as_slice)
     }
 
     /// The active members who hold an org role, in the order of their ids.

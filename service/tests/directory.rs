@@ -207,6 +207,18 @@ async fn a_team_is_created_changed_and_deleted_and_its_members_stay() {
 }
 
 #[tokio::test]
+async fn a_team_lists_its_members_by_name_also_deactivated_ones() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let body = TeamBody { name: "data".into(), members: texts(&["El", "Ana"]) };
+    let team = teams::create(system, &cast.di, body, None).await.unwrap();
+    world.deactivate(&cast.di, cast.el.member).await;
+    let all = teams::list(system, &cast.di).await.unwrap();
+    let listed = all.into_iter().find(|other| other.id == team.id).unwrap();
+    assert_eq!(listed.members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>(), ["Ana", "El"]);
+}
+
+#[tokio::test]
 async fn a_teams_name_is_unique_in_any_case_and_no_id() {
     let (world, cast) = world_with_cast().await;
     let create = async |name: &str, members: &[&str]| {

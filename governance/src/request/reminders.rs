@@ -139,8 +139,7 @@ impl Request {
     /// The members whom an escalation to a team tells: its active members, but for the requester and the owner of the API
     /// token.
     pub fn escalated_to(&self, team: TeamId, roster: &Roster) -> BTreeSet<MemberId> {
-        let members = roster.members().filter(|member| member.active && member.teams.contains(&team));
-        members.map(|member| member.id).filter(|id| !self.is_of(*id)).collect()
+        roster.in_team(team).iter().copied().filter(|id| !self.is_of(*id)).collect()
     }
 }
 

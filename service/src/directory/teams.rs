@@ -26,7 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
     Ok(teams)
 }
 
-/// The teams by name, to choose from. Quicker than [`list`], which looks at every member.
+/// The teams by name, to choose from. Quicker than [`list`], which names their members.
 ///
 /// # Errors
 /// Only internal ones.
@@ -149,7 +149,7 @@ pub async fn update(
     let roster = facts::roster(&tx, caller.organization).await?;
     let before = roster.team(id).ok_or(Error::NotFound(t!(errors.team)))?;
     let (after, wanted) = checked(id, body, &roster)?;
-    let present = of_team(id, &roster);
+    let present: BTreeSet<MemberId> = roster.all_in_team(id).iter().copied().collect();
     let joining: Vec<_> = wanted.difference(&present).copied().collect();
     let leaving: Vec<_> = present.difference(&wanted).copied().collect();
     Managed::of(&tx, system, caller.organization).await?.allows_in_team(id, joining.iter().chain(&leaving), &roster)?;
@@ -217,12 +217,8 @@ fn with(id: TeamId, wanted: &BTreeSet<MemberId>, roster: &Roster) -> Roster {
     })
 }
 
-fn of_team(id: TeamId, roster: &Roster) -> BTreeSet<MemberId> {
-    roster.members().filter(|member| member.teams.contains(&id)).map(|member| member.id).collect()
-}
-
 fn view(team: &Team, roster: &Roster) -> TeamView {
-    views::team(team.id, &team.name, of_team(team.id, roster), roster)
+    views::team(team.id, &team.name, roster.all_in_team(team.id).iter().copied(), roster)
 }
 
 fn names<'a>(ids: impl IntoIterator<Item = &'a MemberId>, roster: &Roster) -> String {

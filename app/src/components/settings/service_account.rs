@@ -1,6 +1,7 @@
 //! The fields of a service account.
 
-use governance::wire::directory::{TeamView, TokenScope};
+use governance::wire::Ref;
+use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountBody;
 use leptos::prelude::*;
 use words::view;
@@ -15,7 +16,7 @@ pub fn ServiceAccountFields(
     /// The stored values.
     stored: ServiceAccountBody,
     /// Every team.
-    teams: Vec<TeamView>,
+    teams: Vec<Ref>,
 ) -> impl IntoView {
     let teams = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();
     let scopes = TokenScope::ALL.into_iter().filter(|scope| *scope != TokenScope::TokensManage);

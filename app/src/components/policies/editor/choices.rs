@@ -50,12 +50,12 @@ impl Options {
         };
         let team = |team: &Team| {
             let choice = Choice::new(team.id.to_string(), team.name.clone());
-            let empty = roster.members().all(|member| !member.teams.contains(&team.id));
+            let empty = roster.all_in_team(team.id).is_empty();
             if empty { choice.hint(t!(editor.team_empty)) } else { choice }
         };
         let role = |role: &OrgRole| {
             let choice = Choice::new(role.name.clone(), role.name.clone());
-            let unheld = roster.members().all(|member| !member.roles.contains(&role.id));
+            let unheld = roster.count_holders(role.id) == 0;
             if unheld { choice.hint(t!(editor.role_unheld)) } else { choice }
         };
         let mut addresses: Vec<_> = roster

@@ -20,7 +20,7 @@ pub fn NewServiceAccountPage() -> impl IntoView {
     page::inside(
         async {
             let viewer = reader().await?;
-            let teams = teams::list(&system()?, &viewer.caller).await?;
+            let teams = teams::choices(&system()?, &viewer.caller).await?;
             Ok::<_, Refused>((viewer, teams))
         },
         |(viewer, teams)| {

@@ -2,7 +2,8 @@
 
 use governance::CodeHost;
 use governance::ids::MemberId;
-use governance::wire::directory::{TeamView, TokenView};
+use governance::wire::Ref;
+use governance::wire::directory::TokenView;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 use leptos::prelude::*;
 use service::directory::teams;
@@ -32,7 +33,7 @@ const TOKEN: &str = "token-";
 struct Shown {
     viewer: Viewer,
     account: ServiceAccountView,
-    teams: Vec<TeamView>,
+    teams: Vec<Ref>,
     made: Option<MadeToken>,
     moment: Moment,
 }
@@ -48,7 +49,7 @@ async fn load() -> Result<Shown, Refused> {
     let (system, viewer) = (system()?, reader().await?);
     Ok(Shown {
         account: service_accounts::show(&system, &viewer.caller, id).await?,
-        teams: teams::list(&system, &viewer.caller).await?,
+        teams: teams::choices(&system, &viewer.caller).await?,
         made: MadeToken::load(&viewer, Some(&viewer.email)).await?,
         moment: Moment::load().await?,
         viewer,
@@ -214,7 +215,7 @@ fn NewToken(account: String) -> impl IntoView {
 }
 
 #[component]
-fn EditCard(account: ServiceAccountView, teams: Vec<TeamView>) -> impl IntoView {
+fn EditCard(account: ServiceAccountView, teams: Vec<Ref>) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateServiceAccount>());
     let id = account.id.to_string();
     let active = form.chosen("active", "true", account.active);

@@ -45,7 +45,7 @@ pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNe
         events.remove(0);
     }
     let waiting = requests::waiting_for(&tx, caller, system.now()).await?;
-    let unread = notifications::unread(&tx, caller).await?;
+    let unread = notifications::unread(&tx, caller, Some(crate::notifications::UNREAD_MOST)).await?;
     let unread = unread.notifications + unread.alerts;
     let (running, sessions) = (kinds.iter().any(|kind| begins_or_ends(*kind)), !kinds.is_empty());
     Ok(LiveNews { last, organization, events, more, running, sessions, counts: LiveCounts { waiting, unread } })

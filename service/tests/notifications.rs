@@ -341,6 +341,16 @@ async fn an_unwanted_kind_is_not_written() {
 }
 
 #[tokio::test]
+async fn the_bell_stops_counting_at_a_hundred_but_the_api_counts_all() {
+    let (world, cast) = gated(light()).await;
+    for _ in 0..101 {
+        open(&world, &cast.el).await;
+    }
+    assert_eq!(bell(&world.system, &cast.ana).await.unwrap().unread, 100);
+    assert_eq!(unread(&world.system, &cast.ana).await.unwrap(), 101);
+}
+
+#[tokio::test]
 async fn notifications_are_read_one_by_one_or_all_until_an_instant() {
     let (world, cast) = gated(light()).await;
     let system = &world.system;

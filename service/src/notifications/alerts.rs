@@ -50,7 +50,7 @@ pub async fn read_alerts(system: &System, caller: &Caller, body: &AlertsReadBody
     };
     let tx = writing(system, caller).await?;
     alerts::mark_read(&tx, caller, which, system.now()).await?;
-    let unread = notifications::unread(&tx, caller).await?.alerts;
+    let unread = notifications::unread(&tx, caller, None).await?.alerts;
     tx.commit().await?;
     Ok(Unread { unread })
 }

@@ -35,21 +35,24 @@ pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     own(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    Ok(store::unread(&tx, caller).await?.notifications)
+    Ok(store::unread(&tx, caller, None).await?.notifications)
 }
 
 /// What stands in the bar of every page.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Bell {
-    /// How many notifications are unread.
+    /// How many notifications are unread, up to [`UNREAD_MOST`].
     pub unread: u64,
-    /// How many alerts are unread.
+    /// How many alerts are unread, up to [`UNREAD_MOST`].
     pub alerts: u64,
     /// The newest unread alerts.
     pub alerting: Vec<AlertView>,
     /// The newest ones, read or not.
     pub latest: Vec<NotificationView>,
 }
+
+/// Where pages stop counting what is unread. They show "99+" from here on, and there can be thousands.
+pub const UNREAD_MOST: u64 = 100;
 
 /// How many the bell shows.
 const LATEST: u64 = 6;
@@ -66,7 +69,7 @@ pub async fn bell(system: &System, caller: &Caller) -> Result<Bell, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let rows = store::find(&tx, caller, false, None, LATEST).await?;
-    let Unread { notifications: unread, alerts } = store::unread(&tx, caller).await?;
+    let Unread { notifications: unread, alerts } = store::unread(&tx, caller, Some(UNREAD_MOST)).await?;
     let alerting = if alerts == 0 { Vec::new() } else { alerts::find(&tx, caller, true, None, ALERTING).await? };
     Ok(Bell { unread, alerts, alerting, latest: store::views(&tx, system, caller, rows).await? })
 }

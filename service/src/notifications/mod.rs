@@ -10,7 +10,7 @@ mod read;
 pub(crate) mod upkeep;
 
 pub use alerts::{list_alerts, open_session, read_alerts};
-pub use list::{Bell, bell, list, unread};
+pub use list::{Bell, UNREAD_MOST, bell, list, unread};
 pub use preferences::{preferences, set_preferences};
 pub use read::{mark_read, open_request};
 

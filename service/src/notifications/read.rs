@@ -29,7 +29,7 @@ pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Res
     } else {
         store::mark_read(&tx, caller, &body.ids, system.now()).await?;
     }
-    let unread = store::unread(&tx, caller).await?.notifications;
+    let unread = store::unread(&tx, caller, None).await?.notifications;
     tx.commit().await?;
     Ok(Unread { unread })
 }

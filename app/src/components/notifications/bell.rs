@@ -2,6 +2,7 @@
 
 use governance::wire::notifications::{AlertView, NotificationView};
 use leptos::prelude::*;
+use service::notifications::UNREAD_MOST;
 use words::view;
 
 use super::{AlertLine, NotificationLine};
@@ -21,8 +22,11 @@ pub fn Bell(
     latest: Vec<NotificationView>,
     moment: Moment,
 ) -> impl IntoView {
-    let label =
-        if unread == 0 { t!(notifications.title).to_owned() } else { t!(notifications.bell_label, count = unread) };
+    let label = match unread {
+        0 => t!(notifications.title).to_owned(),
+        1..UNREAD_MOST => t!(notifications.bell_label, count = unread),
+        _ => t!(notifications.bell_label_many, count = UNREAD_MOST - 1),
+    };
     let button = view! {
         <Icon glyph=Glyph::Bell />
         <span class="bell-count" aria-hidden="true" data-counted="" hidden=unread == 0>

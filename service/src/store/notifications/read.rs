@@ -84,16 +84,22 @@ pub struct Unread {
     pub alerts: u64,
 }
 
-/// Counts the caller's unread notifications and alerts in one statement, since every page shows both.
+/// Counts the caller's unread notifications and alerts in one statement, since every page shows both. Each count stops at
+/// `most`.
 ///
 /// # Errors
 /// Only internal ones.
-pub async fn unread(tx: &Tx, caller: &Caller) -> Result<Unread, Error> {
+pub async fn unread(tx: &Tx, caller: &Caller, most: Option<u64>) -> Result<Unread, Error> {
     // There can be thousands. Without the organization, which the member implies, the index alone answers.
     let theirs = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
     let count = |mut rows: SelectStatement| {
-        rows.clear_selects().expr(Func::count(Expr::col(Asterisk)));
-        Expr::from(SubQueryStatement::from(rows))
+        rows.clear_selects().expr(Expr::value(1));
+        if let Some(most) = most {
+            rows.limit(most);
+        }
+        let mut count = Query::select();
+        count.expr(Func::count(Expr::col(Asterisk))).from_subquery(rows, "unread");
+        Expr::from(SubQueryStatement::from(count))
     };
     let mut query = Query::select();
     query.expr(count(theirs.into_query())).expr(count(alerts::select_unread(caller).into_query()));

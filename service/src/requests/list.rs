@@ -18,8 +18,7 @@ use std::collections::BTreeMap;
 /// # Errors
 /// [`Error::Invalid`] for a cursor that is none, or of another order.
 pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<RequestView>, Error> {
-    let view_of: ViewOf = if caller.on_page { RequestView::in_list } else { RequestView::of };
-    list_as(system, caller, filter, seek, view_of).await
+    list_as(system, caller, filter, seek, view_for(caller)).await
 }
 
 /// The same with the number of members who can approve, in place of their names.
@@ -36,7 +35,12 @@ pub async fn list_with_counts(
 }
 
 /// One of the ways to show a request, such as [`RequestView::of`].
-type ViewOf = fn(&Request, Option<String>, &Facts, Viewer, &str, Timestamp) -> RequestView;
+pub(super) type ViewOf = fn(&Request, Option<String>, &Facts, Viewer, &str, Timestamp) -> RequestView;
+
+/// How the caller sees a request in a list. Pages don't name everyone who can approve.
+pub(super) fn view_for(caller: &Caller) -> ViewOf {
+    if caller.on_page { RequestView::in_list } else { RequestView::of }
+}
 
 async fn list_as(
     system: &System,

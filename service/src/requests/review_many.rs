@@ -1,5 +1,6 @@
 //! Reviewing several requests with one decision.
 
+use super::list::{ViewOf, view_for};
 use super::payload_digest;
 use super::review::review;
 use crate::blocking::blocking;
@@ -19,10 +20,10 @@ pub async fn show_many(system: &System, caller: &Caller, ids: &[RequestId]) -> R
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    show_in(tx, system, caller, once_each(ids)?).await
+    show_in(tx, system, caller, once_each(ids)?, RequestView::of).await
 }
 
-/// Requests as the caller sees them, in this order; any number of them.
+/// Requests as the caller sees them in a list, in this order; any number of them.
 ///
 /// # Errors
 /// Request not found.
@@ -30,7 +31,7 @@ pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Re
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
-    show_in(tx, system, caller, ids.iter().copied()).await
+    show_in(tx, system, caller, ids.iter().copied(), view_for(caller)).await
 }
 
 async fn show_in(
@@ -38,6 +39,7 @@ async fn show_in(
     system: &System,
     caller: &Caller,
     ids: impl IntoIterator<Item = RequestId>,
+    view_of: ViewOf,
 ) -> Result<Vec<RequestView>, Error> {
     let mut found: Vec<Request> = Vec::new();
     for id in ids {
@@ -48,7 +50,7 @@ async fn show_in(
     drop(tx);
     let (viewer, base_url, now) = (caller.viewer(), system.base_url().to_owned(), system.now());
     let view = move || {
-        let view = |request| RequestView::of(request, kinds.remove(&request.id), &facts, viewer, &base_url, now);
+        let view = |request| view_of(request, kinds.remove(&request.id), &facts, viewer, &base_url, now);
         found.iter().map(view).collect()
     };
     blocking(view).await

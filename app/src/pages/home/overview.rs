@@ -79,7 +79,7 @@ async fn load() -> Result<Today, Refused> {
     let Moment { now, zone } = viewer.moment;
     let today = start_of_day(now.with_timezone(&zone).date_naive(), zone);
     let set_up = home::set_up(&system, caller).await?;
-    let counts = requests::counts(&system, caller).await?;
+    let counts = viewer.counts;
     let mut own = if counts.mine > 0 { own_open(&system, caller).await? } else { Vec::new() };
     own.retain(|request| approvals.iter().all(|other| other.id != request.id));
     own.truncate(usize::try_from(MOST).unwrap_or_default());

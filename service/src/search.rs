@@ -79,22 +79,21 @@ fn number(text: &str) -> Option<i64> {
 fn among(facts: &Facts, words: &Words) -> Found {
     let Facts { roster, directory, policies, .. } = facts;
     let policies = policies.policies.iter().map(|policy| (policy.id, policy.template.name.clone()));
-    let members = roster.members().map(|member| FoundMember {
+    let members = roster.members().filter(|member| words.are_in_any(&[&member.name, &member.email]));
+    // Those who left come last.
+    let members = best(members, |member| (!member.active, member.name.clone()));
+    let members = members.into_iter().map(|member| FoundMember {
         id: member.id,
         name: member.name.clone(),
         email: member.email.clone(),
         active: member.active,
     });
-    let teams = roster.teams().map(|team| (team.id, team.name.clone()));
+    let teams = roster.teams().filter(|team| words.are_in_any(&[&team.name])).map(|team| (team.id, team.name.clone()));
     Found {
         requests: Vec::new(),
         policies: best(policies.filter(|(_, name)| words.are_in(name)), |(_, name)| (false, name.clone())),
-        members: best(
-            members.filter(|member| words.are_in(&format!("{} {}", member.name, member.email))),
-            // Those who left come last.
-            |member| (!member.active, member.name.clone()),
-        ),
-        teams: best(teams.filter(|(_, name)| words.are_in(name)), |(_, name)| (false, name.clone())),
+        members: members.collect(),
+        teams: best(teams, |(_, name)| (false, name.clone())),
         places: best(places(directory, words).into_iter(), |(_, name)| (false, name.clone())),
     }
 }

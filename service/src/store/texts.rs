@@ -50,6 +50,17 @@ impl Words {
         self.are_in_key(&names::key(text))
     }
 
+    /// Whether each of them is in one of these texts. Plain texts aren't copied, so this suits thousands of them.
+    pub fn are_in_any(&self, texts: &[&str]) -> bool {
+        if !texts.iter().all(|text| text.is_ascii()) {
+            return self.are_in(&texts.join(" "));
+        }
+        let has = |text: &str, word: &str| {
+            text.as_bytes().windows(word.len()).any(|part| part.eq_ignore_ascii_case(word.as_bytes()))
+        };
+        self.0.iter().all(|word| texts.iter().any(|text| has(text, word)))
+    }
+
     fn are_in_key(&self, key: &str) -> bool {
         self.0.iter().all(|word| key.contains(word.as_str()))
     }
@@ -175,6 +186,15 @@ mod tests {
         }
         assert!(!Words::of("retry staging").are_in(text));
         assert!(Words::of(" \u{a0} ").is_empty());
+    }
+
+    #[test]
+    fn each_word_can_be_in_another_text() {
+        for name in ["Ana Okafor", "Ána Okafor"] {
+            let is_found = |words: &str| Words::of(words).are_in_any(&[name, "ana@example.com"]);
+            assert!(is_found("OKAFOR example") && is_found("ana@"), "{name}");
+            assert!(!is_found("okafor bo") && !is_found("okaforana") && !is_found("ö"), "{name}");
+        }
     }
 
     #[test]

@@ -101,7 +101,8 @@ test("a session bypasses two policies and a freeze in full view, is revoked, and
   await ruth.getByLabel("What happened").fill("A provider was down, and nobody else was awake.");
   await ruth.getByRole("radio", { name: /^Yes, justified/ }).check();
   await field(ruth, "Follow-up 1").fill("Page a second person");
-  await ruth.getByLabel("Owner").first().selectOption({ label: "Ruth" });
+  await expect(ruth.locator("#follow-up-owners option", { hasText: "Ruth" })).toHaveCount(1);
+  await ruth.getByLabel("Owner").first().fill("Ruth");
   await ruth.getByLabel("Due", { exact: true }).first().fill("2030-01-31");
   await ruth.getByRole("button", { name: "Submit review" }).click();
   await expectNotice(ruth, "Review submitted.");

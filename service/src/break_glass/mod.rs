@@ -23,7 +23,7 @@ pub use readiness::{Readiness, readiness};
 pub use review::{check_review, review};
 pub use revoke::revoke;
 pub use running::{Mine, Other, Running, running};
-pub use show::{AlertedMember, Story, lapsing, show, story, waiting};
+pub use show::{AlertedMember, FollowUpOwner, Story, lapsing, show, story, waiting};
 pub(crate) use start::begin;
 pub use start::start;
 

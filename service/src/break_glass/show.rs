@@ -2,7 +2,7 @@
 
 use super::view;
 use crate::store::unfinished::look;
-use crate::store::{alerts, break_glass, facts, log};
+use crate::store::{alerts, break_glass, facts, log, members};
 use crate::{Caller, Error, System, requests};
 use governance::StateName;
 use governance::ids::{BreakGlassSessionId, RequestId};
@@ -93,7 +93,14 @@ pub struct Story {
     /// Who was alerted of it, and what they have read of that.
     pub told: Vec<AlertedMember>,
     /// Every active member, by name: those who can own a follow-up. Empty where the caller cannot review.
-    pub owners: Vec<Ref>,
+    pub owners: Vec<FollowUpOwner>,
+}
+
+/// Someone who can own a follow-up.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FollowUpOwner {
+    pub name: String,
+    pub email: String,
 }
 
 /// Somebody who was alerted of a session.
@@ -125,9 +132,9 @@ pub async fn story(system: &System, caller: &Caller, id: BreakGlassSessionId) ->
     let session = view(&tx, system, caller, kept, &facts).await?;
     let mut owners = Vec::new();
     if session.can_review {
-        let active = facts.roster.members().filter(|member| member.active);
-        owners.extend(active.map(|member| Ref::new(member.id.0, &member.name)));
-        owners.sort_by_cached_key(|owner| (owner.name.to_lowercase(), owner.id));
+        let by_name = members::by_name(&tx, caller.organization).await?;
+        let active = by_name.iter().filter_map(|id| facts.roster.active(*id));
+        owners.extend(active.map(|member| FollowUpOwner { name: member.name.clone(), email: member.email.clone() }));
     }
     Ok(Story {
         bypassed: break_glass::bypassed(&tx, caller.organization, id, false).await?,

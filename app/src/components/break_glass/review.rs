@@ -1,14 +1,14 @@
 //! The form by which an ended session is reviewed.
 
 use governance::ids::BreakGlassSessionId;
-use governance::wire::Ref;
 use leptos::prelude::*;
+use service::break_glass::FollowUpOwner;
 use words::view;
 
 use crate::components::markdown;
 use crate::form::{self, Typed};
 use crate::kit::{
-    Button, Choice, ChoiceLayout, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, RadioGroup, Select, TextArea,
+    Button, Choice, ChoiceLayout, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, RadioGroup, TextArea,
     TextInput, Variant,
 };
 use crate::server_functions::break_glass::ReviewSession;
@@ -22,10 +22,12 @@ const SHOWN: usize = 1;
 pub fn ReviewForm(
     session: BreakGlassSessionId,
     /// Those who can own a follow-up.
-    owners: Vec<Ref>,
+    owners: Vec<FollowUpOwner>,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<ReviewSession>());
-    let people: Vec<Choice> = owners.into_iter().map(|owner| Choice::new(owner.id.to_string(), owner.name)).collect();
+    // All rows share one list: there can be thousands.
+    let people =
+        owners.into_iter().map(|owner| view! { <option value=owner.email>{owner.name}</option> }).collect_view();
     let mut labels = vec![
         ("account".to_owned(), t!(break_glass_session.account_label).to_owned()),
         ("justified".to_owned(), t!(break_glass_session.justified_field).to_owned()),
@@ -52,15 +54,14 @@ pub fn ReviewForm(
     let (what, owner, due) = (typed("what"), typed("owner"), typed("due"));
     let at = |column: &[String], row: usize| column.get(row).cloned().unwrap_or_default();
     let row = |row: usize| {
-        let people = people.clone();
         let (what, owner, due) = (at(&what, row), at(&owner, row), at(&due, row));
         view! {
             <FormRow>
                 <Field name=format!("what[{row}]") id=format!("what-{row}") label=t!(break_glass_session.follow_up_label, number = row + 1) error=form.error(&format!("what-{row}"))>
                     <TextInput value=what autocomplete="off" attr:maxlength="200" />
                 </Field>
-                <Field name=format!("owner[{row}]") id=format!("owner-{row}") label=t!(break_glass_session.owner_label) error=form.error(&format!("owner-{row}"))>
-                    <Select choices=people selected=owner blank=t!(break_glass_session.no_owner) />
+                <Field name=format!("owner[{row}]") id=format!("owner-{row}") label=t!(break_glass_session.owner_label) hint=t!(break_glass_session.owner_hint) error=form.error(&format!("owner-{row}"))>
+                    <TextInput value=owner autocomplete="off" attr:list="follow-up-owners" />
                 </Field>
                 <Field name=format!("due[{row}]") id=format!("due-{row}") label=t!(break_glass_session.due_label) error=form.error(&format!("due-{row}"))>
                     <TextInput kind="date" value=due />
@@ -94,6 +95,7 @@ pub fn ReviewForm(
                 required=true
                 error=form.error("justified")
             />
+            <datalist id="follow-up-owners">{people}</datalist>
             {first}
             <Disclosure summary=t!(break_glass_session.more_follow_ups) open><div class="form">{more}</div></Disclosure>
             <div class="actions"><Button variant=Variant::Primary icon=Glyph::Check guarded=true>{t!(break_glass_session.submit_review)}</Button></div>

@@ -4,13 +4,12 @@ use governance::StateName;
 use governance::event::{EventKind, Happening};
 use governance::ids::{BreakGlassSessionId, MemberId};
 use governance::time::{duration_in_words, length_in_words};
-use governance::wire::Ref;
 use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
 use leptos_meta::Title;
-use service::break_glass::{self, AlertedMember, Story};
+use service::break_glass::{self, AlertedMember, FollowUpOwner, Story};
 use service::{notifications, requests};
 use words::view;
 
@@ -218,7 +217,7 @@ fn Bypassed(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl In
 }
 
 #[component]
-fn Review(session: SessionView, owners: Vec<Ref>, moment: Moment) -> impl IntoView {
+fn Review(session: SessionView, owners: Vec<FollowUpOwner>, moment: Moment) -> impl IntoView {
     let due = session.review_due.map(|due| view! { {rich!(break_glass_session.review_due, when = moment.both(due))} });
     let content = match (session.debt, session.review.clone()) {
         (_, Some(review)) => {

@@ -45,6 +45,7 @@ mod outage;
 pub mod payloads;
 pub mod pipeline_sessions;
 pub mod policies;
+mod prepared;
 pub mod providers;
 pub mod quorums;
 mod related;

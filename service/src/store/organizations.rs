@@ -2,6 +2,7 @@
 
 use super::entities::organizations;
 use super::facts::snapshot;
+use super::prepared::{Prepared, parameter};
 use super::{Tx, json};
 use crate::Error;
 use governance::break_glass::Limits;
@@ -10,7 +11,10 @@ use governance::wire::accounts::OrganizationRef;
 use governance::wire::directory::OrganizationView;
 use governance::{Settings, Timestamp};
 use sea_orm::sea_query::{Expr, LockType};
-use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set};
+use sea_orm::{
+    ActiveModelTrait, ColumnTrait, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect,
+    QueryTrait, Select, Set,
+};
 
 /// Whether there is any.
 ///
@@ -191,6 +195,16 @@ pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<
 /// # Errors
 /// [`Error::NotFound`].
 pub async fn lock(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
-    let row = organizations::Entity::find_by_id(id.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
-    row.ok_or(Error::NotFound(t!(errors.organization)))
+    static QUERY: Prepared = Prepared::new(|| select_one().lock(LockType::NoKeyUpdate).into_query());
+    QUERY.one(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
+}
+
+/// An organization's row.
+pub(super) async fn row(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
+    static QUERY: Prepared = Prepared::new(|| select_one().into_query());
+    QUERY.one(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
+}
+
+fn select_one() -> Select<organizations::Entity> {
+    organizations::Entity::find().filter(organizations::Column::Id.into_expr().eq(parameter(1)))
 }

@@ -1,6 +1,7 @@
-//! What belongs to requests besides their rows, read in one statement: each costs more than the lookups in it.
+//! What belongs to requests besides their rows, read in one statement. A statement costs more than the lookups in it.
 
 use super::entities::{executions, payloads, requests, reviews};
+use super::prepared::{Prepared, parameter};
 use super::{Tx, json, superseding};
 use crate::Error;
 use governance::Timestamp;
@@ -25,7 +26,7 @@ pub(super) struct Related {
 pub struct Attached {
     /// Of its payload, if it has one.
     pub media_type: Option<String>,
-    /// False if no executor has or had the request, so that there's no execution to read.
+    /// False only if the request has no execution. It can stay true after one is withdrawn.
     pub execution: bool,
 }
 
@@ -38,32 +39,32 @@ pub(super) async fn of_many(
     if rows.is_empty() {
         return Ok(BTreeMap::new());
     }
-    gather(&tx.query_all(&select(rows, now)).await?)
+    let ids = requests::Column::Id.is_in(rows.iter().map(|row| row.id));
+    gather(&tx.query_all(&select(ids, Expr::value(now))).await?)
 }
 
 /// What belongs to one request, and what is attached to it.
 pub(super) async fn of_one(tx: &Tx, row: &requests::Model, now: Timestamp) -> Result<(Related, Attached), Error> {
-    let mut query = select(std::slice::from_ref(row), now);
-    query
-        .column((payloads::Entity, payloads::Column::MediaType))
-        .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
-        .left_join(payloads::Entity, belongs(payloads::Column::RequestId))
-        .left_join(executions::Entity, belongs(executions::Column::RequestId));
-    let found = tx.query_all(&query).await?;
+    static QUERY: Prepared = Prepared::new(|| {
+        select(requests::Column::Id.into_expr().eq(parameter(1)), parameter(2))
+            .column((payloads::Entity, payloads::Column::MediaType))
+            .expr_as(Expr::col((executions::Entity, executions::Column::Id)), "execution")
+            .left_join(payloads::Entity, belongs(payloads::Column::RequestId))
+            .left_join(executions::Entity, belongs(executions::Column::RequestId))
+            .take()
+    });
+    let found = QUERY.rows(tx, [row.id.into(), now.into()]).await?;
     let first = found.first().ok_or(governance::Refusal::RequestNotFound)?;
     let execution: Option<Uuid> = first.try_get_by("execution")?;
     let attached = Attached { media_type: first.try_get_by("media_type")?, execution: execution.is_some() };
     Ok((gather(&found)?.remove(&row.id).unwrap_or_default(), attached))
 }
 
-/// A row for each review of these requests, and one for a request that has none.
-fn select(rows: &[requests::Model], now: Timestamp) -> SelectStatement {
+/// A row for each review of some requests, and one for a request that has none.
+fn select(which: Expr, now: Expr) -> SelectStatement {
     use reviews::Column as C;
     let mut query = Query::select();
-    query
-        .column((requests::Entity, requests::Column::Id))
-        .from(requests::Entity)
-        .and_where(requests::Column::Id.is_in(rows.iter().map(|row| row.id)));
+    query.column((requests::Entity, requests::Column::Id)).from(requests::Entity).and_where(which);
     superseding::join_newest(&mut query, now);
     let review = [C::MemberId, C::Verdict, C::Comment, C::At, C::Confirmed, C::OnBehalfOf];
     query.columns(review.map(|column| (reviews::Entity, column))).left_join(reviews::Entity, belongs(C::RequestId));

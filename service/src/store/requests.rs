@@ -3,6 +3,7 @@
 
 use super::entities::{claims, events as log, payloads, requests, reviews};
 use super::notifications::{self, Acting};
+use super::prepared::{Prepared, parameter};
 use super::related::{self, Attached, Related};
 use super::search::{found_by, probe, reviewed, risk_rank};
 use super::{Tx, actions, events, executions, facts, json, reminders, superseding};
@@ -17,7 +18,7 @@ use governance::request::{Bypassed, Outcome, Request, Review, State, StateName};
 use governance::resources::Target;
 use governance::{Facts, Timestamp};
 use sea_orm::sea_query::Expr;
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Select, Set};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
@@ -43,11 +44,8 @@ pub async fn load(
     id: RequestId,
     now: Timestamp,
 ) -> Result<LoadedRequest, Error> {
-    let row = requests::Entity::find_by_id(id.0)
-        .filter(requests::Column::OrganizationId.eq(organization.0))
-        .lock_exclusive()
-        .one(&**tx)
-        .await?;
+    static QUERY: Prepared = Prepared::new(|| select_one().lock_exclusive().into_query());
+    let row = QUERY.one(tx, [id.0.into(), organization.0.into()]).await?;
     of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
 }
 
@@ -104,14 +102,19 @@ pub async fn read_with_attached(
     id: RequestId,
     now: Timestamp,
 ) -> Result<(Request, Attached), Error> {
-    let row = requests::Entity::find_by_id(id.0)
-        .filter(requests::Column::OrganizationId.eq(organization.0))
-        .one(&**tx)
-        .await?;
+    static QUERY: Prepared = Prepared::new(|| select_one().into_query());
+    let row = QUERY.one(tx, [id.0.into(), organization.0.into()]).await?;
     let LoadedRequest { mut request, attached, .. } =
         of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await?;
     request.ran_since = superseding::ran_since(tx, organization, &request).await?;
     Ok((request, attached))
+}
+
+/// A request by its id and its organization.
+fn select_one() -> Select<requests::Entity> {
+    requests::Entity::find()
+        .filter(requests::Column::Id.into_expr().eq(parameter(1)))
+        .filter(requests::Column::OrganizationId.into_expr().eq(parameter(2)))
 }
 
 /// The request of a row. To record an outcome for it, the row must be locked.

@@ -57,6 +57,7 @@ pub async fn older(
     if (free.len() as u64) < all {
         return Err(Error::Busy);
     }
+    // One statement for each is little beside what is then written for it.
     let mut loaded = Vec::with_capacity(free.len());
     for row in free {
         loaded.push(of_row(tx, row, now).await?);
@@ -114,7 +115,7 @@ pub(super) async fn ran_since(
 }
 
 /// Adds the newest request that stands and asks for the same to a query of requests, for those that are pending.
-pub(super) fn join_newest(query: &mut SelectStatement, now: Timestamp) {
+pub(super) fn join_newest(query: &mut SelectStatement, now: Expr) {
     use requests::Column as C;
     let own = |column: C| Expr::col((requests::Entity, column));
     let ahead = |column: C| Expr::col(("ahead", column));

@@ -1,6 +1,7 @@
 //! API tokens; only the hashes of their secrets.
 
 use super::entities::{members, tokens};
+use super::prepared::{Prepared, parameter};
 use super::{Tx, json, pipeline_sessions};
 use crate::Error;
 use chrono::TimeDelta;
@@ -12,8 +13,8 @@ use governance::wire::Ref;
 use governance::wire::directory::{TokenScope, TokenView};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
-    ActiveModelTrait, ColumnTrait, Condition, EntityTrait, JoinType, QueryFilter, QueryOrder, QuerySelect, SelectTwo,
-    Set,
+    ActiveModelTrait, ColumnTrait, Condition, ConnectionTrait, EntityTrait, ExprTrait, FromQueryResult, JoinType,
+    QueryFilter, QueryOrder, QueryResult, QuerySelect, QueryTrait, Select, Set,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -212,7 +213,10 @@ pub async fn lock(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<
 /// Only internal ones.
 pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<Opened>, Error> {
     use tokens::Column as C;
-    if let Some((token, owner)) = one_of_active(tx, Condition::all().add(C::SecretHash.eq(hash))).await? {
+    static CURRENT: Prepared =
+        Prepared::new(|| of_active().filter(C::SecretHash.into_expr().eq(parameter(1))).into_query());
+    if let Some(row) = CURRENT.row(tx, [hash.into()]).await? {
+        let (token, owner) = with_owner(&row)?;
         return Ok(Some(Opened { token, owner, previous: false, started_by: None }));
     }
     let previous = Condition::all().add(C::PreviousHash.eq(hash)).add(C::PreviousUntil.gt(now));
@@ -226,17 +230,20 @@ pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<Opene
 
 /// The token of an active member or service account that meets a condition, with the owner's name.
 async fn one_of_active(tx: &Tx, which: Condition) -> Result<Option<(Token, String)>, Error> {
-    let found = of_active().filter(which).one(&**tx).await?;
-    let Some((token, Some(owner))) = found else { return Ok(None) };
-    Ok(Some((of_row(token)?, owner.name)))
+    tx.query_one(&of_active().filter(which).into_query()).await?.as_ref().map(with_owner).transpose()
 }
 
-/// Each token with its owner, who is active.
-fn of_active() -> SelectTwo<tokens::Entity, members::Entity> {
+/// A row of [`of_active`].
+fn with_owner(row: &QueryResult) -> Result<(Token, String), Error> {
+    Ok((of_row(tokens::Model::from_query_result(row, "")?)?, row.try_get_by("owner_name")?))
+}
+
+/// Each token with the name of its owner, who is active.
+fn of_active() -> Select<tokens::Entity> {
     let owner = tokens::Entity::belongs_to(members::Entity).from(tokens::Column::OwnerId).to(members::Column::Id);
     tokens::Entity::find()
         .join(JoinType::InnerJoin, owner.into())
-        .select_also(members::Entity)
+        .column_as(members::Column::Name, "owner_name")
         .filter(members::Column::Active.eq(true))
 }
 
@@ -245,14 +252,8 @@ fn of_active() -> SelectTwo<tokens::Entity, members::Entity> {
 /// # Errors
 /// Only internal ones.
 pub async fn of_pipelines(tx: &Tx) -> Result<Vec<(Token, String)>, Error> {
-    let rows = of_active()
-        .filter(tokens::Column::Pipeline.is_not_null())
-        .filter(tokens::Column::RevokedAt.is_null())
-        .all(&**tx)
-        .await?;
-    rows.into_iter()
-        .map(|(token, owner)| Ok((of_row(token)?, owner.map(|owner| owner.name).unwrap_or_default())))
-        .collect()
+    let query = of_active().filter(tokens::Column::Pipeline.is_not_null()).filter(tokens::Column::RevokedAt.is_null());
+    tx.query_all(&query.into_query()).await?.iter().map(with_owner).collect()
 }
 
 /// Writes the secrets of a token, since when the previous one is used, and its expiry.

@@ -15,7 +15,6 @@ use governance::event::NotificationKind;
 use governance::ids::{MemberId, OrganizationId, TokenId, WebhookId};
 use governance::{Directory, PolicySet, Roster, Shared, Timestamp};
 use messages::outgoing::EventFilter;
-use sea_orm::EntityTrait;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -108,18 +107,19 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     if let Some(snapshot) = tx.snapshot(id) {
         // The tests find every change that forgets to release it.
         if cfg!(debug_assertions) && !tx.reads() {
-            assert_eq!(row(tx, id).await?.facts_version, snapshot.row.facts_version, "the facts changed meanwhile");
+            let row = organizations::row(tx, id).await?;
+            assert_eq!(row.facts_version, snapshot.row.facts_version, "the facts changed meanwhile");
         }
         return Ok(snapshot);
     }
     loop {
-        let row = row(tx, id).await?;
+        let row = organizations::row(tx, id).await?;
         let snapshot = match tx.facts_cache().get(&row) {
             Some(facts) => Snapshot { row: Arc::new(row), facts },
             None => {
                 let facts = Arc::new(renew(tx, id).await?);
                 // Others may commit a change between two statements. What was read is then of no version.
-                if !tx.sees_one_state() && self::row(tx, id).await?.facts_version != row.facts_version {
+                if !tx.sees_one_state() && organizations::row(tx, id).await?.facts_version != row.facts_version {
                     continue;
                 }
                 tx.facts_cache().put(&row, facts.clone());
@@ -148,9 +148,4 @@ pub(super) async fn snapshot_for_change(tx: &Tx, id: OrganizationId, hold: bool)
         tx.hold_snapshot(&snapshot);
     }
     Ok(snapshot)
-}
-
-async fn row(tx: &Tx, id: OrganizationId) -> Result<rows::Model, Error> {
-    let row = rows::Entity::find_by_id(id.0).one(&**tx).await?;
-    row.ok_or(Error::NotFound(t!(errors.organization)))
 }

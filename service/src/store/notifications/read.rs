@@ -191,7 +191,7 @@ pub async fn with_fates(
     let told = Told::load(tx, caller, &rows).await?;
     let about = requests::Column::Id.is_in(rows.iter().map(|row| row.request_id));
     let mut query = requests::Entity::find().filter(about).into_query();
-    superseding::join_newest(&mut query, system.now());
+    superseding::join_newest(&mut query, Expr::value(system.now()));
     let mut requests = BTreeMap::new();
     for found in tx.query_all(&query).await? {
         let request = requests::Model::from_query_result(&found, "")?;

@@ -1,0 +1,53 @@
+//! Queries that nearly every call sends. To build their SQL takes longer than to run it, so that is done once.
+
+use super::Tx;
+use crate::Error;
+use sea_orm::sea_query::{Expr, PostgresQueryBuilder, SelectStatement, SqliteQueryBuilder};
+use sea_orm::{ConnectionTrait, DatabaseBackend, FromQueryResult, QueryResult, Statement, Value};
+use std::sync::OnceLock;
+
+/// A query for a `static`. What differs between calls is a [`parameter`]. All other values become part of the SQL.
+pub(super) struct Prepared {
+    build: fn() -> SelectStatement,
+    sqlite: OnceLock<String>,
+    postgres: OnceLock<String>,
+}
+
+/// Stands for a value of the call. The first is 1.
+pub(super) fn parameter(number: u8) -> Expr {
+    Expr::cust(format!("${number}"))
+}
+
+impl Prepared {
+    pub(super) const fn new(build: fn() -> SelectStatement) -> Self {
+        Self { build, sqlite: OnceLock::new(), postgres: OnceLock::new() }
+    }
+
+    /// The first row, if there is one.
+    pub(super) async fn row<const N: usize>(&self, tx: &Tx, values: [Value; N]) -> Result<Option<QueryResult>, Error> {
+        Ok(tx.query_one_raw(self.statement(tx, values)).await?)
+    }
+
+    /// The same as a model.
+    pub(super) async fn one<M: FromQueryResult, const N: usize>(
+        &self,
+        tx: &Tx,
+        values: [Value; N],
+    ) -> Result<Option<M>, Error> {
+        Ok(self.row(tx, values).await?.map(|row| M::from_query_result(&row, "")).transpose()?)
+    }
+
+    pub(super) async fn rows<const N: usize>(&self, tx: &Tx, values: [Value; N]) -> Result<Vec<QueryResult>, Error> {
+        Ok(tx.query_all_raw(self.statement(tx, values)).await?)
+    }
+
+    fn statement<const N: usize>(&self, tx: &Tx, values: [Value; N]) -> Statement {
+        let backend = tx.get_database_backend();
+        let sql = if backend == DatabaseBackend::Sqlite {
+            self.sqlite.get_or_init(|| (self.build)().to_string(SqliteQueryBuilder))
+        } else {
+            self.postgres.get_or_init(|| (self.build)().to_string(PostgresQueryBuilder))
+        };
+        Statement::from_sql_and_values(backend, sql, values)
+    }
+}

@@ -20,6 +20,9 @@ const UNFINISHED: [StateName; 3] = [StateName::Pending, StateName::Approved, Sta
 /// After how many events all is read anew.
 const FAR: i64 = 1_000;
 
+/// How many requests one statement reads. For many more, PostgreSQL reads all reviews instead of looking them up.
+const AT_ONCE: usize = 128;
+
 /// What changed since an event.
 pub(super) struct News {
     newest: Newest,
@@ -50,7 +53,7 @@ impl News {
             Some(changed) => changed.iter().map(|id| id.0).collect(),
             None => unfinished_ids(tx, organization).await?,
         };
-        for ids in ids.chunks(CHUNK) {
+        for ids in ids.chunks(AT_ONCE) {
             news.requests.extend(unfinished(tx, organization, ids).await?);
         }
         let awaited: BTreeSet<Frozen> = news.requests.iter().flat_map(|request| &request.awaits).copied().collect();

@@ -9,7 +9,8 @@ use governance::evaluation::evaluate;
 use governance::ids::{DelegationId, MemberId};
 use governance::people::Delegation;
 use governance::policy::Approval;
-use governance::request::Verdict;
+use governance::request::{Review, Verdict};
+use governance::wire::requests::{RequestView, Viewer};
 use governance::{Confirmation, Factor, Roster, StateName};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -68,6 +69,30 @@ proptest! {
         let others = by.iter().copied().filter(|approval| ![approval.of, approval.by].contains(&requester));
         let without = evaluate(&policy, others, Some(requester), &roster);
         prop_assert_eq!(evaluate(&policy, by.iter().copied(), Some(requester), &roster), without);
+    }
+
+    #[test]
+    fn as_many_approvers_are_counted_as_are_named_and_the_same_are_away(
+        mut world in any_gated_world(), delegates in vec(0usize..9, MEMBERS.len()), allowed in any::<bool>(),
+        approvals in any_approvals(), reviewed in 0usize..3,
+    ) {
+        for policy in &mut world.facts.policies.policies {
+            policy.template.allow_delegates = allowed;
+        }
+        world.facts.roster = with_delegations(&world.facts.roster, &delegates);
+        let Some((life, _)) = Life::begin(world) else { return Ok(()) };
+        let (facts, mut request, at) = (&life.world.facts, life.request, life.now);
+        request.reviews.extend(approvals.into_iter().take(reviewed).map(|approval| {
+            let on_behalf_of = approval.is_delegated().then_some(approval.of);
+            Review { by: approval.by, on_behalf_of, verdict: Verdict::Approve, comment: String::new(), at, confirmed: None }
+        }));
+        let viewer = Viewer { member: MEMBERS[0], token: false };
+        let named = RequestView::of(&request, None, facts, viewer, "", at);
+        let counted = RequestView::with_counts(&request, None, facts, viewer, "", at);
+        for (named, counted) in named.policies.iter().zip(&counted.policies) {
+            prop_assert_eq!(counted.eligible_count, Some(named.eligible.len()));
+            prop_assert_eq!(&counted.away, &named.away);
+        }
     }
 
     #[test]

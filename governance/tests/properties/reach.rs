@@ -38,17 +38,6 @@ proptest! {
     }
 
     #[test]
-    fn as_many_approvers_are_counted_as_are_named(world in any_gated_world()) {
-        let Ok(outcome) = Request::open(world.request_input(), &world.facts, world.at) else { return Ok(()) };
-        let viewer = Viewer { member: MEMBERS[0], token: false };
-        let full = RequestView::of(&outcome.request, None, &world.facts, viewer, "", world.at);
-        let counted = RequestView::with_counts(&outcome.request, None, &world.facts, viewer, "", world.at);
-        for (full, counted) in full.policies.iter().zip(&counted.policies) {
-            prop_assert_eq!(counted.eligible_count, Some(full.eligible.len()));
-        }
-    }
-
-    #[test]
     fn a_line_of_a_list_tells_which_policies_have_approvers_in_common(world in any_gated_world()) {
         let Ok(outcome) = Request::open(world.request_input(), &world.facts, world.at) else { return Ok(()) };
         let viewer = Viewer { member: MEMBERS[0], token: false };

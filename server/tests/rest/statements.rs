@@ -19,7 +19,7 @@ async fn calls_ask_the_database_little() {
         store.statements() - before
     };
     let one = cost(&format!("/requests/{request}")).await;
-    assert!((1..=6).contains(&one), "reading a request takes {one} statements");
+    assert!((1..=4).contains(&one), "reading a request takes {one} statements");
     let list = cost("/requests?status=pending").await;
     assert!((1..=9).contains(&list), "listing what is pending takes {list} statements");
 
@@ -37,15 +37,15 @@ async fn the_inbox_asks_the_database_little_right_after_a_change() {
     let api = api().await;
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
     api.bound(&di, light("Light")).await;
-    let Who::Person(cookie) = &ana else { panic!("Ana is a person") };
-    api.server.get("/approvals").add_header("cookie", cookie).await.assert_status_ok();
     let store = &api.world.system.store;
-    // The first one waits for a policy that no other request waits for.
-    for request in ["first", "second"] {
+    // The first request waits for a policy that no other one waits for. An admin has alerts, too.
+    for (name, who) in [("Ana", &ana), ("Di", &di), ("Ana again", &ana)] {
+        let Who::Person(cookie) = who else { panic!("{name} is a person") };
+        api.server.get("/approvals").add_header("cookie", cookie).await.assert_status_ok();
         api.deploy(&el).await;
         let before = store.statements();
         api.server.get("/approvals").add_header("cookie", cookie).await.assert_text_contains("Fix checkout");
         let inbox = store.statements() - before;
-        assert!((1..=15).contains(&inbox), "the inbox takes {inbox} statements after the {request} request");
+        assert!((1..=15).contains(&inbox), "the inbox of {name} takes {inbox} statements");
     }
 }

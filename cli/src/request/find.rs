@@ -39,7 +39,7 @@ pub fn find(client: &Client, named: Named) -> Result<RequestId, Failure> {
     found.ok_or_else(|| Failure::Unusable(t!(requests.not_found, number)))
 }
 
-/// A page of requests, for callers that don't read `eligible`. It can name thousands of members.
+/// A page of requests, for callers that don't read `eligible`, which can name thousands of members.
 ///
 /// # Errors
 /// The server refuses, or does not answer.

@@ -167,7 +167,7 @@ pub struct PreviewPolicy {
     pub quorum: String,
     /// Who could approve.
     pub eligible: Vec<Ref>,
-    /// Those of them who are away.
+    /// Approvers who are away.
     pub away: Vec<Absence>,
     /// Why the present members could not satisfy it; empty when they could.
     pub infeasible: Vec<String>,

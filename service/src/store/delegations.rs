@@ -41,12 +41,10 @@ impl From<rows::Model> for StoredDelegation {
 /// # Errors
 /// Only internal ones.
 pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<StoredDelegation>, Error> {
-    let query = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::EndedAt.is_null());
-    let rows = query.order_by_asc(C::FirstDay).order_by_asc(C::Id).all(&**tx).await?;
-    Ok(rows.into_iter().map(StoredDelegation::from).collect())
+    unended_where(tx, organization, Condition::all()).await
 }
 
-/// Those from or to one member, in the order of their days.
+/// The delegations from or to one member, in the order of their days.
 ///
 /// # Errors
 /// Only internal ones.
@@ -55,11 +53,17 @@ pub async fn unended_with(
     organization: OrganizationId,
     member: MemberId,
 ) -> Result<Vec<StoredDelegation>, Error> {
-    let query = rows::Entity::find()
-        .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::EndedAt.is_null())
-        .filter(Condition::any().add(C::MemberId.eq(member.0)).add(C::DelegateId.eq(member.0)));
-    let rows = query.order_by_asc(C::FirstDay).order_by_asc(C::Id).all(&**tx).await?;
+    let of_member = Condition::any().add(C::MemberId.eq(member.0)).add(C::DelegateId.eq(member.0));
+    unended_where(tx, organization, of_member).await
+}
+
+async fn unended_where(
+    tx: &Tx,
+    organization: OrganizationId,
+    which: Condition,
+) -> Result<Vec<StoredDelegation>, Error> {
+    let query = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::EndedAt.is_null());
+    let rows = query.filter(which).order_by_asc(C::FirstDay).order_by_asc(C::Id).all(&**tx).await?;
     Ok(rows.into_iter().map(StoredDelegation::from).collect())
 }
 

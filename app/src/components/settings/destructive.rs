@@ -5,6 +5,19 @@ use words::view;
 
 use crate::kit::{Button, Card, Dialog, Form, Glyph, Variant};
 
+/// Says what a destructive step does, beside the button or link that starts it.
+#[component]
+pub fn DangerCard(#[prop(into)] title: String, #[prop(into)] text: String, children: Children) -> impl IntoView {
+    view! {
+        <Card title class="danger-zone">
+            <div class="flex flex-wrap items-center justify-between gap-3">
+                <p class="flex-1 basis-64 text-muted">{text}</p>
+                {children()}
+            </div>
+        </Card>
+    }
+}
+
 /// A card whose button asks first; the answer posts the id of the thing.
 #[component]
 pub fn Destructive(
@@ -37,12 +50,9 @@ pub fn Destructive(
     let asks = format!("{title}…");
     let before = text.clone();
     view! {
-        <Card title=title.clone() class="danger-zone">
-            <div class="flex flex-wrap items-center justify-between gap-3">
-                <p class="flex-1 basis-64 text-muted">{before}</p>
-                <Button opens variant=Variant::DangerQuiet icon>{asks}</Button>
-            </div>
-        </Card>
+        <DangerCard title=title.clone() text=before>
+            <Button opens variant=Variant::DangerQuiet icon>{asks}</Button>
+        </DangerCard>
         <Dialog id title=question>
             <p class="text-muted">{text}</p>
             <Form action>

@@ -26,7 +26,7 @@ mod token;
 pub mod webhooks;
 
 pub use aliases::AliasesField;
-pub use destructive::Destructive;
+pub use destructive::{DangerCard, Destructive};
 pub use email::{FailedMails, MailStatus};
 pub use environment_fields::{ENVIRONMENT_LABELS, EnvironmentFields};
 pub use environments::{EnvironmentChips, EnvironmentsCard};

@@ -36,7 +36,7 @@ pub struct ForeseenPolicy {
     pub quorum: String,
     /// The names of those who could approve.
     pub eligible: Vec<String>,
-    /// Those of them who are away.
+    /// Approvers who are away.
     pub away: Vec<Absence>,
     /// Why the present members could not satisfy it; empty when they could.
     pub infeasible: Vec<String>,

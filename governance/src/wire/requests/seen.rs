@@ -53,8 +53,8 @@ impl RequestView {
         })
     }
 
-    /// The same for a line of a list on a page: of those who can approve, only somebody for each two policies that have
-    /// approvers in common. Nobody reads there who all of them are, and they can be thousands.
+    /// The same for a line of a list on a page: it names only one approver for each two policies that have approvers in
+    /// common. A list doesn't show them, and there can be thousands.
     pub fn in_list(
         request: &Request,
         media_type: Option<String>,

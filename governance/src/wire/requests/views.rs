@@ -259,7 +259,7 @@ pub struct PolicyProgress {
     /// The number of those members. Only in lists with `eligible=false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub eligible_count: Option<usize>,
-    /// Those of them who are away.
+    /// Approvers who are away.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub away: Vec<Absence>,
     /// Why not enough members can approve. Empty if they can.

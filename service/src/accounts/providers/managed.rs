@@ -46,7 +46,7 @@ impl Managed {
         Self::read(tx, system, organization, None).await
     }
 
-    /// That of `only` one member, or of all.
+    /// What providers decide about `only` one member, or about all.
     async fn read(
         tx: &Tx,
         system: &System,

@@ -17,7 +17,8 @@ use words::view;
 use crate::components::ShownOnce;
 use crate::components::accounts::DelegationTable;
 use crate::components::settings::{
-    ConfirmImpact, EraseCard, ManagedFields, MemberFacts, MemberState, MembershipFields, Section, SettingsFrame,
+    ConfirmImpact, DangerCard, EraseCard, ManagedFields, MemberFacts, MemberState, MembershipFields, Section,
+    SettingsFrame,
 };
 use crate::form::Typed;
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, TextInput, Variant};
@@ -182,12 +183,9 @@ fn ActivityCard(member: MemberView, deactivated_by: Option<String>) -> impl Into
     if member.active {
         let href = format!("/settings/members/{}/deactivate", member.id);
         return EitherOf3::A(view! {
-            <Card title=t!(members.deactivate_title) class="danger-zone">
-                <div class="flex flex-wrap items-center justify-between gap-3">
-                    <p class="flex-1 basis-64 text-muted">{t!(members.deactivate_text)}</p>
-                    <LinkButton href variant=Variant::DangerQuiet icon=Glyph::Ban>{t!(members.deactivate_link)}</LinkButton>
-                </div>
-            </Card>
+            <DangerCard title=t!(members.deactivate_title) text=t!(members.deactivate_text)>
+                <LinkButton href variant=Variant::DangerQuiet icon=Glyph::Ban>{t!(members.deactivate_link)}</LinkButton>
+            </DangerCard>
         });
     }
     if let Some(provider) = deactivated_by {

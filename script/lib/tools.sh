@@ -25,12 +25,12 @@ ensure_rust() {
 }
 
 # Checkouts share what is compiled, and cargo only compares times. So it would use what another checkout compiled later, with that
-# checkout's code and paths. All our crates depend on `words`.
+# checkout's code and paths. Without its record of `words`, cargo compiles that again, and all our crates depend on it.
 forget_other_checkout() {
   local mark="$CARGO_TARGET_DIR/checkout"
   [ "$(cat "$mark" 2>/dev/null)" != "$ROOT" ] || return 0
-  touch "$ROOT/words/src/lib.rs"
   mkdir -p "$CARGO_TARGET_DIR"
+  find "$CARGO_TARGET_DIR" -maxdepth 6 -path '*/.fingerprint/words-*' -name 'dep-*' -delete
   printf '%s' "$ROOT" >"$mark"
 }
 

@@ -25,6 +25,26 @@ test("teams", async ({ owner, join, visit, axe }) => {
   await expect(main(owner)).toContainText("No teams yet");
 });
 
+test("one of many teams is found, and what is out of sight stays ticked", async ({ rest, owner, visit, axe }) => {
+  for (let number = 1; number <= 20; number++) await rest.post("/teams", { name: `squad ${number}`, members: [] });
+  await rest.post("/teams", { name: "test", members: [] });
+  await visit(owner, `/settings/members/${(await rest.get("/members")).items[0].id}`);
+  const teams = choices(owner, "Teams");
+  const search = teams.getByRole("searchbox", { name: "Search teams" });
+  await teams.getByRole("checkbox", { name: "squad 7" }).check();
+  // The legend starts like this, too.
+  await search.fill("te");
+  await expect(teams.getByRole("checkbox")).toHaveCount(1);
+  await teams.getByRole("checkbox", { name: "test" }).check();
+  await search.fill("xylophone");
+  await expect(teams.getByRole("checkbox")).toHaveCount(0);
+  await expect(search).toBeFocused();
+  await axe(owner);
+  await owner.getByRole("button", { name: "Save member" }).click();
+  await expectNotice(owner, "was saved.");
+  await expect(teams.getByRole("checkbox", { checked: true })).toHaveCount(2);
+});
+
 test("org roles, and members who hold them", async ({ owner, join, visit, axe }) => {
   const ana = await join({ name: "Ana" });
   await visit(owner, "/settings/org-roles");

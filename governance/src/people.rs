@@ -271,6 +271,11 @@ impl Roster {
         by_id.or_else(|| names::only(&self.roles_named(text)))
     }
 
+    /// Whether a text names several members.
+    pub fn names_several(&self, text: &str) -> bool {
+        self.members_named(text).len() > 1
+    }
+
     /// Why a text finds no member.
     pub fn no_member(&self, text: &str) -> String {
         let named = self.members_named(text).into_iter();

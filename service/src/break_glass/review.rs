@@ -89,6 +89,9 @@ fn check(system: &System, body: &ReviewBody, facts: &Facts) -> Result<Account, F
                 follow_ups.push(FollowUp { id: system.new_id(), what, owner, due: asked.due, done: None });
             }
             None if asked.owner.trim().is_empty() => errors.add(field("owner"), t!(break_glass.owner_missing)),
+            None if facts.roster.names_several(&asked.owner) => {
+                errors.add(field("owner"), facts.roster.no_member(&asked.owner))
+            }
             None => errors.add(field("owner"), t!(break_glass.owner_not_member, name = asked.owner)),
         }
     }

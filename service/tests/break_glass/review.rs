@@ -7,8 +7,8 @@ use governance::Refusal;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, FollowUpId};
 use governance::wire::break_glass::{Debt, FollowUpBody, ReviewBody, SessionView};
-use governance::wire::directory::OrganizationBody;
-use service::directory::organization;
+use governance::wire::directory::{MemberBody, OrganizationBody};
+use service::directory::{members, organization};
 use service::page::Seek;
 use service::{Caller, Error, break_glass, home};
 
@@ -108,6 +108,17 @@ async fn everything_that_is_wrong_with_a_review_is_told_at_once() {
     let result = break_glass::review(&scene.world.system, &scene.cast.cy, session.id, &body).await;
     assert_eq!(field(result, "followUps"), "must be at most 20");
     assert_eq!(owing(&scene).await, [session.id], "nothing was written down");
+}
+
+#[tokio::test]
+async fn an_owner_whose_name_two_members_have_is_asked_for_by_email() {
+    let scene = scene().await;
+    let (system, cast) = (&scene.world.system, &scene.cast);
+    let session = scene.ended(&cast.ana).await;
+    let namesake = MemberBody { name: Some("Ana".into()), ..MemberBody::default() };
+    members::update(system, &cast.di, cast.bo.member, namesake, None).await.unwrap();
+    let says = field(break_glass::review(system, &cast.cy, session.id, &account()).await, "followUps[0].owner");
+    assert!(says.contains("ana@example.com") && says.contains("bo@example.com"), "{says}");
 }
 
 #[tokio::test]

@@ -73,6 +73,9 @@ fn the_bell_is_one_element_and_counts() {
     let full = bell(3, vec![told(NotificationKind::Waiting, "El requested your approval")]);
     assert!(full.starts_with(r#"<div id="bell" data-live="" class="bell">"#), "{full}");
     assert!(full.contains("Notifications, 3 unread") && full.contains("El requested your approval"), "{full}");
+    assert!(bell(99, Vec::new()).contains("Notifications, 99 unread"));
+    let many = bell(100, Vec::new());
+    assert!(many.contains("Notifications, more than 99 unread") && many.contains("99+"), "{many}");
     let empty = bell(0, Vec::new());
     assert!(!full.contains("hidden class=\"bell-count") && empty.contains("hidden class=\"bell-count"), "{empty}");
     assert!(empty.contains("No notifications yet"), "{empty}");

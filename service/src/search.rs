@@ -91,7 +91,7 @@ fn among(facts: &Facts, words: &Words) -> Found {
     let teams = roster.teams().filter(|team| words.are_in_any(&[&team.name])).map(|team| (team.id, team.name.clone()));
     Found {
         requests: Vec::new(),
-        policies: best(policies.filter(|(_, name)| words.are_in(name)), |(_, name)| (false, name.clone())),
+        policies: best(policies.filter(|(_, name)| words.are_in_any(&[name])), |(_, name)| (false, name.clone())),
         members: members.collect(),
         teams: best(teams, |(_, name)| (false, name.clone())),
         places: best(places(directory, words).into_iter(), |(_, name)| (false, name.clone())),
@@ -106,7 +106,7 @@ fn places(directory: &Directory, words: &Words) -> Vec<(Place, String)> {
     let named = projects.chain(environments).chain(clusters).filter_map(|(place, title)| {
         let name = place.name(directory);
         let aliases = directory.aliases(place).join(" ");
-        words.are_in(&format!("{name} {title} {aliases}")).then_some((place, name))
+        words.are_in_any(&[&name, title, &aliases]).then_some((place, name))
     });
     named.collect()
 }

@@ -343,11 +343,13 @@ async fn an_unwanted_kind_is_not_written() {
 #[tokio::test]
 async fn the_bell_stops_counting_at_a_hundred_but_the_api_counts_all() {
     let (world, cast) = gated(light()).await;
-    for _ in 0..101 {
+    for _ in 0..102 {
         open(&world, &cast.el).await;
     }
-    assert_eq!(bell(&world.system, &cast.ana).await.unwrap().unread, 100);
-    assert_eq!(unread(&world.system, &cast.ana).await.unwrap(), 101);
+    let bell = bell(&world.system, &cast.ana).await.unwrap();
+    assert_eq!(bell.unread, 100);
+    let one = ReadBody { ids: vec![bell.latest[0].id], ..ReadBody::default() };
+    assert_eq!(mark_read(&world.system, &cast.ana, &one).await.unwrap().unread, 101);
 }
 
 #[tokio::test]

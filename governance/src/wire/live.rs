@@ -44,6 +44,6 @@ pub struct LiveEvent {
 pub struct LiveCounts {
     /// Requests that the reader can approve now.
     pub waiting: u64,
-    /// Notifications that the reader has not read.
+    /// Unread notifications and alerts. Each count stops at 100.
     pub unread: u64,
 }

@@ -51,7 +51,8 @@ pub struct Bell {
     pub latest: Vec<NotificationView>,
 }
 
-/// Where pages stop counting what is unread. They show "99+" from here on, and there can be thousands.
+/// The highest unread count that pages read, since there can be thousands. `app/src/kit/badge.rs` and `public/live.js` show it
+/// as "99+".
 pub const UNREAD_MOST: u64 = 100;
 
 /// How many the bell shows.

@@ -1,4 +1,4 @@
-//! Queries that nearly every call sends. To build their SQL takes longer than to run it, so that is done once.
+//! Queries that nearly every call sends. Building their SQL takes longer than running it, so it's built once.
 
 use super::Tx;
 use crate::Error;
@@ -28,7 +28,7 @@ impl Prepared {
         Ok(tx.query_one_raw(self.statement(tx, values)).await?)
     }
 
-    /// The same as a model.
+    /// The first row as a model.
     pub(super) async fn one<M: FromQueryResult, const N: usize>(
         &self,
         tx: &Tx,

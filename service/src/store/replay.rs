@@ -124,7 +124,7 @@ type Row = (
 );
 
 impl Reader {
-    /// Reads what was opened in a period. `policy` is the one whose part in it is asked for.
+    /// Reads a period's requests, and how `policy` applied to each.
     pub fn new(period: Period, policy: Option<TemplateId>) -> Self {
         Self { period, policy, before: None, known: HashMap::new() }
     }

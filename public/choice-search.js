@@ -55,9 +55,9 @@ function holds(element, wanted) {
   return plain(element?.textContent ?? "").includes(wanted);
 }
 
-/** @param {string} text */
+/** Without case and accents. @param {string} text */
 function plain(text) {
-  return text.trim().replace(/\s+/g, " ").toLowerCase();
+  return text.normalize("NFD").replace(/\p{M}/gu, "").trim().replace(/\s+/g, " ").toLowerCase();
 }
 
 customElements.define("choice-search", ChoiceSearch);

@@ -27,15 +27,15 @@ test("teams", async ({ owner, join, visit, axe }) => {
 
 test("one of many teams is found, and what is out of sight stays ticked", async ({ rest, owner, visit, axe }) => {
   for (let number = 1; number <= 20; number++) await rest.post("/teams", { name: `squad ${number}`, members: [] });
-  await rest.post("/teams", { name: "test", members: [] });
+  await rest.post("/teams", { name: "Télécom", members: [] });
   await visit(owner, `/settings/members/${(await rest.get("/members")).items[0].id}`);
   const teams = choices(owner, "Teams");
   const search = teams.getByRole("searchbox", { name: "Search teams" });
   await teams.getByRole("checkbox", { name: "squad 7" }).check();
-  // The legend starts like this, too.
+  // Accents don't count, and neither does the legend.
   await search.fill("te");
   await expect(teams.getByRole("checkbox")).toHaveCount(1);
-  await teams.getByRole("checkbox", { name: "test" }).check();
+  await teams.getByRole("checkbox", { name: "Télécom" }).check();
   await search.fill("xylophone");
   await expect(teams.getByRole("checkbox")).toHaveCount(0);
   await expect(search).toBeFocused();

@@ -1,17 +1,17 @@
 // Narrows a long list of check boxes while someone types.
 //
 //   <choice-search data-says-found="{count} found" data-says-none="…">
-//     <input type="search" hidden>     shown under the legend once there is a script; it has no name, so no form sends it
+//     <input type="search" hidden>     shown once there is a script; it has no name, so no form sends it
 //     [role=status]                    how many were found
-//     fieldset > legend, .choices-list the field's legend and its labels
-//     .choices-group > legend          a group stays whole where its legend fits; one in a <details> opens for what was found
+//     fieldset.choices > legend        of a whole field: the search goes under it, and doesn't look at it
+//     fieldset > legend, label         a group stays whole where its legend fits; one in a <details> opens for what was found
 //   </choice-search>
 
 class ChoiceSearch extends HTMLElement {
   connectedCallback() {
     const field = this.querySelector("input");
     if (!field) return;
-    this.querySelector("legend")?.after(field);
+    this.querySelector(".choices > legend")?.after(field);
     field.hidden = false;
     field.oninput = (event) => {
       // Whoever follows the form hears of what is ticked, not of what is searched for.
@@ -30,8 +30,9 @@ class ChoiceSearch extends HTMLElement {
   #narrow(text) {
     const wanted = plain(text);
     let found = 0;
-    for (const list of this.querySelectorAll(".choices-list")) {
-      const group = /** @type {HTMLElement} */ (list.closest(".choices-group") ?? list);
+    /** @type {NodeListOf<HTMLElement>} */
+    const groups = this.querySelectorAll("fieldset:not(.choices), .choices > .choices-list");
+    for (const group of groups) {
       const whole = holds(group.querySelector("legend"), wanted);
       const labels = [...group.querySelectorAll("label")];
       for (const label of labels) label.hidden = !whole && !holds(label, wanted);

@@ -1,21 +1,25 @@
-# A PostgreSQL of the tests' own: in a temporary folder, on a free port, gone afterwards. Sourced after common.sh.
+# A PostgreSQL for tests and benchmarks: in a temporary folder, on a free port, gone afterwards. Sourced after common.sh.
 
 # Where it is; empty until it is started.
 POSTGRES_DIR=
 
-# start_postgres: installs PostgreSQL if need be, starts it with the empty databases postgres and migrated, and sets
-# POSTGRES_URL, to which the name of a database is added.
+# For tests: nothing has to outlive a crash, and the databases are gone before autovacuum could help them.
+POSTGRES_FOR_TESTS=(-c max_connections=200 -c fsync=off -c synchronous_commit=off -c full_page_writes=off -c wal_level=minimal
+  -c max_wal_senders=0 -c autovacuum=off)
+
+# start_postgres FOLDER [OPTION…]: installs PostgreSQL if need be, starts it below FOLDER with the empty databases postgres and
+# migrated, and sets POSTGRES_URL, to which the name of a database is added.
 start_postgres() {
   POSTGRES_BIN="$(postgres_bin)"
   if [ -z "$POSTGRES_BIN" ]; then
     debian_packages postgresql
     POSTGRES_BIN="$(postgres_bin)"
   fi
-  POSTGRES_DIR="$(mktemp -d "$(memory_folder)/countersign-postgres.XXXXXX")"
+  POSTGRES_DIR="$(mktemp -d "$1/countersign-postgres.XXXXXX")"
   POSTGRES_PORT="$(free_port)"
   POSTGRES_URL="postgres://postgres@127.0.0.1:$POSTGRES_PORT"
   [ "$(id -u)" != 0 ] || chown postgres "$POSTGRES_DIR"
-  step "Starting a PostgreSQL for the tests" create_and_start_postgres
+  step "Starting a temporary PostgreSQL" create_and_start_postgres "${@:2}"
 }
 
 # postgres_bin: the folder with the server's programs. Debian keeps them off the PATH, one folder a version.
@@ -34,9 +38,7 @@ stop_postgres() {
 
 create_and_start_postgres() {
   as_postgres "$POSTGRES_BIN/initdb" -D "$POSTGRES_DIR/data" -U postgres -A trust -E UTF8 --no-sync
-  # Nothing has to outlive a crash, and the databases are gone before autovacuum could help them.
-  local options="-p $POSTGRES_PORT -c listen_addresses=127.0.0.1 -k $POSTGRES_DIR -c max_connections=200"
-  options+=" -c fsync=off -c synchronous_commit=off -c full_page_writes=off -c wal_level=minimal -c max_wal_senders=0 -c autovacuum=off"
+  local options="-p $POSTGRES_PORT -c listen_addresses=127.0.0.1 -k $POSTGRES_DIR $*"
   as_postgres "$POSTGRES_BIN/pg_ctl" -D "$POSTGRES_DIR/data" -w -l "$POSTGRES_DIR/log" -o "$options" start
   as_postgres "$POSTGRES_BIN/createdb" -h 127.0.0.1 -p "$POSTGRES_PORT" -U postgres migrated
 }

@@ -1,6 +1,7 @@
 //! The demo organization that the server makes itself, with what the measurements need beside it.
 
 use crate::client::{Answer, Caller, Client, json_of};
+use crate::postgres;
 use crate::server::Server;
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
@@ -87,10 +88,18 @@ impl Demo {
 
     /// Serves a copy of the database with the settings that a server has by itself, but for the limit on tokens.
     pub fn serve(&self, database: &Path) -> Result<Server> {
+        self.serve_at(&format!("sqlite://{}", database.display()), &database.with_extension("log"))
+    }
+
+    /// The same after moving the copy to PostgreSQL.
+    pub fn serve_on_postgres(&self, database: &Path, postgres: &str) -> Result<Server> {
+        self.serve_at(&postgres::copy(&self.program, database, postgres)?, &database.with_extension("postgres.log"))
+    }
+
+    fn serve_at(&self, address: &str, log: &Path) -> Result<Server> {
         let mut command = Command::new(&self.program);
         command.args(["serve", "--listen", "127.0.0.1:0", "--token-requests-per-minute", "0", "--database-url"]);
-        command.arg(format!("sqlite://{}", database.display()));
-        Server::start(&mut command, &database.with_extension("log"))
+        Server::start(command.arg(address), log)
     }
 
     /// The pipeline opens a request that needs two approvals.

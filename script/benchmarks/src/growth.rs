@@ -44,9 +44,25 @@ struct Side {
     opened: String,
 }
 
-pub async fn measure(demo: &Demo, folder: &Path) -> Result<()> {
-    let large = side(demo, &folder.join("large.db"), LARGE).await?;
-    let mut sides = [side(demo, &folder.join("small.db"), SMALL).await?, large];
+impl Side {
+    async fn of(server: Server) -> Result<Self> {
+        server.settle().await?;
+        Ok(Self { client: Client::connect(server.address).await?, server, opened: String::new() })
+    }
+}
+
+pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
+    let (small, large) = (folder.join("small.db"), folder.join("large.db"));
+    let first = side(demo, &large, LARGE).await?;
+    compare(demo, "SQLite", [side(demo, &small, SMALL).await?, first]).await?;
+    let Some(postgres) = postgres else { return Ok(()) };
+    eprintln!("Copying both organizations to PostgreSQL");
+    let first = Side::of(demo.serve_on_postgres(&large, postgres)?).await?;
+    compare(demo, "PostgreSQL", [Side::of(demo.serve_on_postgres(&small, postgres)?).await?, first]).await
+}
+
+/// Prints the times of the small side and the large one, and ends their servers.
+async fn compare(demo: &Demo, database: &str, mut sides: [Side; 2]) -> Result<()> {
     let calls = calls(demo);
     let mut took = vec![[Vec::new(), Vec::new()]; calls.len()];
     for round in 0..WARM_UP + ROUNDS {
@@ -66,8 +82,8 @@ pub async fn measure(demo: &Demo, folder: &Path) -> Result<()> {
         rows.push(row(name, small, large));
     }
     let title = format!(
-        "Growth: milliseconds for a call, median of {ROUNDS}. {} members, {} pending and {} decided requests, {} events; \
-         then {}, {}, {} and {}. The goal is {MOST} times at most.",
+        "Growth on {database}: milliseconds for a call, median of {ROUNDS}. {} members, {} pending and {} decided \
+         requests, {} events; then {}, {}, {} and {}. The goal is {MOST} times at most.",
         SMALL.members,
         SMALL.pending,
         SMALL.decided,
@@ -78,7 +94,7 @@ pub async fn measure(demo: &Demo, folder: &Path) -> Result<()> {
         LARGE.events
     );
     print_table(&title, &["call", "small", "large", "ratio", "goal"], &rows);
-    Ok(())
+    sides.into_iter().try_for_each(|side| side.server.stop())
 }
 
 /// The memory that the server of the large organization holds after it was used for a while.
@@ -119,9 +135,12 @@ fn calls(demo: &Demo) -> Vec<(&'static str, Call)> {
         ("expired requests", get("sofia", "/approvals?view=decided&status=expired".to_owned())),
         ("simulator", get("marcus", format!("/simulator?{simulated}={}", demo.environment))),
         ("member page", get("marcus", format!("/settings/members/{}", demo.member))),
+        ("teams", get("marcus", "/settings/teams".to_owned())),
         ("settings", get("sofia", "/settings".to_owned())),
         ("new service account", get("marcus", "/settings/service-accounts/new".to_owned())),
         ("search", get("sofia", "/search?q=deploy".to_owned())),
+        ("search without a match", get("sofia", "/search?q=kangaroo".to_owned())),
+        ("inbox, search without a match", get("sofia", "/approvals?q=kangaroo".to_owned())),
         ("home", get("marcus", "/".to_owned())),
         ("policy list", get("marcus", "/approval-policies".to_owned())),
         ("audit page", get("ruth", "/audit".to_owned())),
@@ -141,8 +160,7 @@ async fn side(demo: &Demo, database: &Path, size: Size) -> Result<Side> {
     let verified = json_of(&verified)?;
     ensure!(verified["status"] == "intact", "the copied events don't continue the log: {verified}");
     counted(&mut client, demo).await?;
-    server.settle().await?;
-    Ok(Side { server, client, opened: String::new() })
+    Side::of(server).await
 }
 
 /// Waits until the server has counted the copied events for insights, which takes it some minutes.

@@ -6,6 +6,7 @@ mod demo;
 mod grow;
 mod growth;
 mod pages;
+mod postgres;
 mod reads;
 mod rules;
 mod server;
@@ -28,6 +29,9 @@ struct Options {
     /// The server program of an earlier release, to compare throughput and reads with
     #[arg(long)]
     previous: Option<PathBuf>,
+    /// A temporary PostgreSQL, without the name of a database, to measure growth there too
+    #[arg(long)]
+    postgres: Option<String>,
     /// An empty folder for databases
     #[arg(long)]
     folder: PathBuf,
@@ -55,7 +59,7 @@ async fn main() -> Result<()> {
     };
     for group in groups {
         match group {
-            Group::Growth => growth::measure(&demo, folder).await?,
+            Group::Growth => growth::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Memory => growth::memory(&demo, folder).await?,
             Group::Throughput => throughput::measure(&demo, previous.as_ref(), folder).await?,
             Group::Reads => reads::measure(&demo, previous.as_deref(), folder).await?,

@@ -15,7 +15,7 @@ use chrono::NaiveDate;
 use governance::Timestamp;
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
 use governance::insights::{Counts, Span, Waits};
-use sea_orm::sea_query::{Expr, Query};
+use sea_orm::sea_query::{Expr, Order, Query};
 use sea_orm::{
     ColumnTrait, Condition, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Select,
 };
@@ -218,14 +218,20 @@ pub async fn overdue_reviews(tx: &Tx, organization: OrganizationId, now: Timesta
 /// # Errors
 /// Only internal ones.
 pub async fn never_applied(tx: &Tx, organization: OrganizationId) -> Result<Vec<TemplateId>, Error> {
+    let ids: Vec<Uuid> = select_never_applied(organization).into_tuple().all(&**tx).await?;
+    Ok(ids.into_iter().map(TemplateId).collect())
+}
+
+/// The statement of [`never_applied`].
+pub fn select_never_applied(organization: OrganizationId) -> Select<policies::Entity> {
     use policies::{Column as C, Entity};
     let mut applied = Query::select();
     let policy = Expr::col((request_policies::Entity, request_policies::Column::PolicyId));
     applied.from(request_policies::Entity).and_where(policy.equals((Entity, C::Id)));
+    // Along the index. Without an order, PostgreSQL reads the whole table for a policy that never applied.
+    applied.order_by((request_policies::Entity, request_policies::Column::Number), Order::Asc);
     let query = Entity::find().select_only().column(C::Id).filter(C::OrganizationId.eq(organization.0));
-    let query = query.filter(C::ArchivedAt.is_null()).filter(probe(applied).not()).order_by_asc(C::Name);
-    let ids: Vec<Uuid> = query.into_tuple().all(&**tx).await?;
-    Ok(ids.into_iter().map(TemplateId).collect())
+    query.filter(C::ArchivedAt.is_null()).filter(probe(applied).not()).order_by_asc(C::Name)
 }
 
 /// The names of policies, archived ones too.

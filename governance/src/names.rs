@@ -19,6 +19,13 @@ pub fn key(name: &str) -> String {
     composed(&lower(&upper(&composed(&name))).replace("i\u{307}", "i"))
 }
 
+/// The form in which a search looks for a part of a text: a [`key`] with one Greek sigma. Its letter for the end of a word
+/// would keep the start of a word from being found.
+pub fn search_key(text: &str) -> String {
+    let key = key(text);
+    if key.is_ascii() { key } else { key.replace('ς', "σ") }
+}
+
 /// Whether two texts are the same name.
 pub fn same(one: &str, other: &str) -> bool {
     one == other || has_key(one, &key(other))
@@ -105,6 +112,15 @@ pub fn spellings(text: &str) -> BTreeSet<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_start_of_a_name_is_found_in_it() {
+        for name in ["Κωνσταντίνος Σάββας", "İsmail Işık", "Jörg Weiß"] {
+            for (end, _) in name.char_indices() {
+                assert!(search_key(name).contains(&search_key(&name[..end])), "{}", &name[..end]);
+            }
+        }
+    }
 
     #[test]
     fn spellings_that_look_alike_are_one_name() {

@@ -16,7 +16,7 @@ use service::store::requests::{select_approved_by_some, select_belonging, select
 use service::store::search::{self, Criteria, Order, Part, States, Text};
 use service::store::superseding::select_older;
 use service::store::unfinished::Approvable;
-use service::store::{Tx, facts, texts};
+use service::store::{Store, Tx, facts, insights, texts};
 use uuid::Uuid;
 
 /// 10,000 requests, of which 500 are pending.
@@ -168,6 +168,52 @@ async fn a_search_reads_only_the_requests_that_it_does_not_know() {
     let newer = texts::select(cast.organization, 10_900).build(tx.get_database_backend());
     let seen = plan(&tx, newer).await;
     assert!(!scans(&seen), "{seen:#?}");
+}
+
+#[tokio::test]
+async fn a_rare_text_finds_what_the_database_would_on_every_page() {
+    let (world, cast, _) = busy().await;
+    // The history is numbered from 1,000 to 10,999. With the second counter, all up to 10,130 are too old for memory.
+    for counter in [10_999, 110_130] {
+        let tx = world.system.store.write().await.unwrap();
+        tx.execute_unprepared(&format!("UPDATE organizations SET request_sequence = {counter}")).await.unwrap();
+        let long = format!("{} rare", "x".repeat(400));
+        for (reason, which) in [("A RARE one", "number % 101 = 0"), (&long, "number % 997 = 0")] {
+            tx.execute_unprepared(&format!("UPDATE requests SET reason = '{reason}' WHERE {which}")).await.unwrap();
+        }
+        tx.commit().await.unwrap();
+        // Another process, which has read no texts yet.
+        let store = Store::connect(&world.database.url).await.unwrap();
+        let tx = store.read().await.unwrap();
+        let text = Some(Text { part: "rare".into(), number: Some(10_501), ..Text::default() });
+        for states in [States::All, States::Pending, States::Decided] {
+            let criteria = Criteria { states, text: text.clone(), ..Criteria::default() };
+            for order in Order::ALL {
+                let all =
+                    search::select(cast.organization, &criteria, &Part { order, after: None, limit: 500 }, noon());
+                let all = tx.query_all(&all).await.unwrap();
+                let expected: Vec<i64> = all.iter().map(|row| row.try_get_by("number").unwrap()).collect();
+                assert!(expected.len() > 4);
+                let (mut found, mut part) = (Vec::new(), Part { order, after: None, limit: 4 });
+                loop {
+                    let page = search::find(&tx, cast.organization, &criteria, &part, noon()).await.unwrap();
+                    let Some(last) = page.last() else { break };
+                    part.after = Some(order.cursor(last.number, last.definition.risk));
+                    found.extend(page.iter().map(|request| i64::try_from(request.number).unwrap()));
+                }
+                assert_eq!(found, expected, "{criteria:?} by {} with {counter}", order.word());
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_policy_that_never_applied_is_found_without_the_history() {
+    let (world, cast, _) = busy().await;
+    let tx = world.system.store.read().await.unwrap();
+    let seen = plan(&tx, insights::select_never_applied(cast.organization).build(tx.get_database_backend())).await;
+    let reads_all = |line: &String| line.contains("request_policies") && scans(std::slice::from_ref(line));
+    assert!(!seen.iter().any(reads_all), "{seen:#?}");
 }
 
 #[tokio::test]

@@ -110,7 +110,7 @@ impl Filter {
         Some(Search {
             criteria,
             scopes: places.into_iter().flatten().map(|place| covering(place, &facts.directory)).collect(),
-            text: found(self.text.as_deref(), searched)?.map(|text| names::key(&text)),
+            text: found(self.text.as_deref(), searched)?.map(|text| names::search_key(&text)),
         })
     }
 }
@@ -148,7 +148,7 @@ fn covering(place: Place, directory: &Directory) -> BTreeSet<Place> {
 }
 
 fn holds(text: &str, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
-    let holds = |whole: &str| names::key(whole).contains(text);
+    let holds = |whole: &str| names::search_key(whole).contains(text);
     holds(facts.roster.member_name(session.holder))
         || holds(&session.reason)
         || holds(&session.grant.scope_says(&facts.directory))

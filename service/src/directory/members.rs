@@ -50,11 +50,11 @@ pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
     let joined = members::joined(&tx, caller.organization).await?;
     let all = members::by_name(&tx, caller.organization).await?;
     let start = after.and_then(|after| all.iter().position(|id| *id == after)).map_or(0, |place| place + 1);
-    let q = filter.text.as_deref().map(names::key).unwrap_or_default();
+    let q = filter.text.as_deref().map(names::search_key).unwrap_or_default();
     let mut found: Vec<&Member> = all[start..]
         .iter()
         .filter_map(|id| roster.member(*id))
-        .filter(|member| q.is_empty() || names::key(&member.name).contains(&q) || member.email.contains(&q))
+        .filter(|member| q.is_empty() || names::search_key(&member.name).contains(&q) || member.email.contains(&q))
         .filter(|member| filter.team.is_none_or(|team| member.teams.contains(&team)))
         .filter(|member| filter.active.is_none_or(|active| member.active == active))
         .take(usize::try_from(seek.limit() + 1).unwrap_or(usize::MAX))

@@ -138,8 +138,8 @@ fn searched(text: &str, roster: &Roster, actions: &Actions) -> Option<Text> {
     if part.contains('\0') || part.chars().count() > TEXT_MOST {
         return None;
     }
-    let key = names::key(part);
-    let holds = |whole: &str| names::key(whole).contains(&key);
+    let key = names::search_key(part);
+    let holds = |whole: &str| names::search_key(whole).contains(&key);
     let people = roster.members().map(|member| (member.id, member.name.as_str()));
     let accounts = roster.service_accounts().map(|account| (account.id, account.name.as_str()));
     Some(Text {

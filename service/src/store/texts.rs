@@ -1,7 +1,7 @@
 //! What requests are found by while someone types: their actions, targets and reasons, in memory.
 //!
 //! None of these ever changes in a request, and an organization counts its requests. So a reader reads only the requests
-//! behind those that are known, along an index, and all others are looked through in memory: in the same few milliseconds on
+//! behind those that are known, along an index, and all others are looked through in memory, equally fast on
 //! both databases. All of them are read at the first search after a start, after a failover that lost requests, and after a
 //! person was erased, whose reasons can be gone.
 
@@ -24,10 +24,13 @@ const NEWEST: i64 = 100_000;
 /// How many requests one statement reads, so that others get their turn in between.
 const PART: u64 = 5_000;
 
+/// How many requests share a [`Block`].
+const BLOCK: usize = 128;
+
 /// How much of a reason counts, in characters.
 const REASON_MOST: usize = 300;
 
-/// How many requests of all organizations together are kept: some 50 MB.
+/// How many requests of all organizations together are kept: some 20 MB, and 80 with long reasons.
 const REQUESTS: usize = 200_000;
 
 /// The words that someone looks for.
@@ -37,7 +40,7 @@ pub struct Words(Vec<String>);
 impl Words {
     /// The words of a text.
     pub fn of(text: &str) -> Self {
-        Self(names::key(text).split(' ').filter(|word| !word.is_empty()).map(str::to_owned).collect())
+        Self(names::search_key(text).split(' ').filter(|word| !word.is_empty()).map(str::to_owned).collect())
     }
 
     /// Whether there are none.
@@ -47,7 +50,7 @@ impl Words {
 
     /// Whether a text has all of them, in any order.
     pub fn are_in(&self, text: &str) -> bool {
-        self.are_in_key(&names::key(text))
+        self.are_in_key(&names::search_key(text))
     }
 
     /// Whether each of them is in one of these texts. Plain texts aren't copied, so this suits thousands of them.
@@ -73,15 +76,33 @@ pub(crate) struct Texts {
     erased: i64,
     /// The number of the newest request that was read.
     newest: i64,
-    all: VecDeque<Text>,
+    blocks: VecDeque<Block>,
+}
+
+/// Texts that follow each other, in one string. That takes less memory, and one search tells whether any of them has a word.
+#[derive(Debug, Default)]
+struct Block {
+    /// As [`names::search_key`] gives them, each on a line.
+    keys: String,
+    texts: Vec<Text>,
+    /// Whether any of them is shortened.
+    has_shortened: bool,
 }
 
 #[derive(Debug)]
 struct Text {
     number: i64,
     id: Uuid,
-    /// As names are compared.
-    key: Box<str>,
+    /// Whether the end of its reason is left out.
+    is_shortened: bool,
+}
+
+/// The requests whose action, target or reason can have a text.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Candidates {
+    pub ids: Vec<Uuid>,
+    /// Requests up to this number are too old to be in memory, so any of them can have it, too.
+    pub unknown_through: i64,
 }
 
 /// What this process keeps.
@@ -98,6 +119,25 @@ pub async fn find(tx: &Tx, organization: OrganizationId, words: &Words, limit: u
     if words.is_empty() {
         return Ok(Vec::new());
     }
+    look(tx, organization, |texts, newest| {
+        let found = texts.search(newest, |key, _| words.are_in_key(key));
+        found.take(limit).map(|text| RequestId(text.id)).collect()
+    })
+    .await
+}
+
+/// The requests that can have a text; `None` if there are more than `most`.
+pub(super) async fn candidates(
+    tx: &Tx,
+    organization: OrganizationId,
+    text: &str,
+    most: usize,
+) -> Result<Option<Candidates>, Error> {
+    look(tx, organization, |texts, newest| texts.candidates(newest, text, most)).await
+}
+
+/// Reads the requests that are new, and gives `work` the texts with the number of the newest that the transaction sees.
+async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts, i64) -> T) -> Result<T, Error> {
     let snapshot = snapshot(tx, organization).await?;
     let newest = snapshot.row.request_sequence;
     let kept = tx.texts()?.of(organization);
@@ -105,7 +145,7 @@ pub async fn find(tx: &Tx, organization: OrganizationId, words: &Words, limit: u
     if lock(&kept).erased < erased {
         *lock(&kept) = Texts { erased, ..Texts::default() };
     }
-    let last = lock(&kept).all.iter().rev().find(|text| text.number <= newest).map(|text| (text.number, text.id));
+    let last = lock(&kept).search(newest, |_, _| true).next().map(|text| (text.number, text.id));
     if let Some((number, id)) = last
         && numbered(tx, organization, number).await? != Some(RequestId(id))
     {
@@ -113,26 +153,24 @@ pub async fn find(tx: &Tx, organization: OrganizationId, words: &Words, limit: u
         *lock(&kept) = Texts { erased, ..Texts::default() };
     }
     loop {
-        let known = lock(&kept).newest.max(newest - NEWEST);
-        if known >= newest {
-            break;
-        }
-        let rows: Vec<Row> = select(organization, known).into_tuple().all(&**tx).await?;
-        if rows.is_empty() {
-            break;
-        }
-        let size = {
-            let mut texts = lock(&kept);
-            texts.add(rows, snapshot.facts.directory.actions());
-            texts.all.len() + 1
+        let known = {
+            let texts = lock(&kept);
+            if texts.newest >= newest {
+                return Ok(work(&texts, newest));
+            }
+            texts.newest.max(newest - NEWEST)
         };
-        tx.texts()?.weigh(organization, size, REQUESTS);
+        let rows: Vec<Row> = select(organization, known).into_tuple().all(&**tx).await?;
+        let mut texts = lock(&kept);
+        if rows.is_empty() {
+            return Ok(work(&texts, newest));
+        }
+        // Another reader may have started again meanwhile. These rows would then leave a gap.
+        if texts.newest.max(newest - NEWEST) >= known {
+            texts.add(rows, snapshot.facts.directory.actions());
+        }
+        tx.texts()?.weigh(organization, texts.blocks.len() * BLOCK + 1, REQUESTS);
     }
-    let texts = lock(&kept);
-    // Others may have read requests that this transaction does not see yet.
-    let seen = texts.all.iter().rev().filter(|text| text.number <= newest);
-    let found = seen.filter(|text| words.are_in_key(&text.key)).take(limit);
-    Ok(found.map(|text| RequestId(text.id)).collect())
 }
 
 impl Texts {
@@ -143,13 +181,44 @@ impl Texts {
                 continue;
             }
             let action = action.parse().map_or_else(|_| action.into(), |action| actions.name(action));
-            let reason: String = reason.chars().take(REASON_MOST).collect();
-            let key = names::key(&format!("{action} {target} {reason}")).into_boxed_str();
-            self.all.push_back(Text { number, id, key });
+            let start: String = reason.chars().take(REASON_MOST).collect();
+            let mut block = self.blocks.pop_back_if(|block| block.texts.len() < BLOCK).unwrap_or_default();
+            let text = Text { number, id, is_shortened: start.len() < reason.len() };
+            block.push(text, &names::search_key(&format!("{action} {target} {start}")));
+            self.blocks.push_back(block);
             self.newest = number;
         }
-        while self.all.front().is_some_and(|oldest| oldest.number <= self.newest - NEWEST) {
-            self.all.pop_front();
+        let is_old = |block: &mut Block| block.texts.iter().all(|text| text.number <= self.newest - NEWEST);
+        while self.blocks.pop_front_if(is_old).is_some() {}
+    }
+
+    /// The texts that fit, the newest first, from the number `newest` down: others may have read requests that a transaction
+    /// doesn't see yet. `fits` gets a key and whether it's shortened. It gets each whole block first, in the same way.
+    fn search(&self, newest: i64, fits: impl Fn(&str, bool) -> bool + Copy) -> impl Iterator<Item = &Text> {
+        let blocks = self.blocks.iter().rev().filter(move |block| fits(&block.keys, block.has_shortened));
+        let texts = blocks.flat_map(|block| block.texts.iter().rev().zip(block.keys.split_terminator('\n').rev()));
+        texts.filter(move |(text, key)| text.number <= newest && fits(key, text.is_shortened)).map(|(text, _)| text)
+    }
+
+    fn candidates(&self, newest: i64, text: &str, most: usize) -> Option<Candidates> {
+        let part = names::search_key(text);
+        let found = self.search(newest, |key, is_shortened| is_shortened || key.contains(&part));
+        let ids: Vec<Uuid> = found.take(most + 1).map(|text| text.id).collect();
+        let oldest = self.blocks.front().and_then(|block| block.texts.first());
+        let unknown_through = oldest.map_or(newest, |oldest| oldest.number - 1).max(self.newest - NEWEST);
+        (ids.len() <= most).then_some(Candidates { ids, unknown_through })
+    }
+}
+
+impl Block {
+    /// A key has no line break.
+    fn push(&mut self, text: Text, key: &str) {
+        self.keys.extend([key, "\n"]);
+        self.has_shortened |= text.is_shortened;
+        self.texts.push(text);
+        if self.texts.len() == BLOCK {
+            // A copy, because the allocator doesn't take back half of an allocation.
+            self.keys = self.keys.as_str().to_owned();
         }
     }
 }
@@ -197,13 +266,49 @@ mod tests {
         }
     }
 
-    #[test]
-    fn what_two_readers_read_is_kept_once_and_the_oldest_is_given_up() {
+    fn texts(rows: impl IntoIterator<Item = Row>) -> Texts {
         let mut texts = Texts::default();
-        texts.add(vec![row(1, "one"), row(2, "two")], &Actions::default());
-        texts.add(vec![row(2, "two"), row(3, "three")], &Actions::default());
-        assert_eq!(texts.all.iter().map(|text| text.number).collect::<Vec<_>>(), [1, 2, 3]);
-        texts.add(vec![row(NEWEST + 2, "much later")], &Actions::default());
-        assert_eq!(texts.all.iter().map(|text| text.number).collect::<Vec<_>>(), [3, NEWEST + 2]);
+        texts.add(rows.into_iter().collect(), &Actions::default());
+        texts
+    }
+
+    fn numbers(texts: &Texts, newest: i64, words: &str) -> Vec<i64> {
+        let words = Words::of(words);
+        texts.search(newest, |key, _| words.are_in_key(key)).map(|text| text.number).collect()
+    }
+
+    #[test]
+    fn what_two_readers_read_is_kept_once() {
+        let mut texts = texts([row(1, "one"), row(2, "two\nlines")]);
+        texts.add(vec![row(2, "two\nlines"), row(3, "three")], &Actions::default());
+        assert_eq!(numbers(&texts, 3, "api"), [3, 2, 1]);
+        assert_eq!(numbers(&texts, 2, "api"), [2, 1], "a transaction that began earlier sees less");
+        assert_eq!(numbers(&texts, 3, "lines two"), [2]);
+        assert!(numbers(&texts, 3, "one three").is_empty(), "words of two requests in one block");
+    }
+
+    #[test]
+    fn the_oldest_block_is_given_up_and_its_requests_become_unknown() {
+        let block = i64::try_from(BLOCK).unwrap();
+        let mut texts = texts((1..=block + 1).map(|number| row(number, &format!("step {number}."))));
+        assert_eq!(numbers(&texts, block + 1, &format!("{block}.")), [block]);
+        assert_eq!(texts.candidates(block + 1, "step 7.", 1).unwrap().unknown_through, 0);
+        texts.add(vec![row(NEWEST + block, "much later")], &Actions::default());
+        assert_eq!(numbers(&texts, NEWEST + block, "api"), [NEWEST + block, block + 1]);
+        let none = Candidates { ids: Vec::new(), unknown_through: block };
+        assert_eq!(texts.candidates(NEWEST + block, "step 7.", 1), Some(none));
+    }
+
+    #[test]
+    fn requests_that_were_skipped_between_two_searches_are_unknown() {
+        let texts = texts([row(1, "before"), row(NEWEST + 500, "after")]);
+        assert_eq!(texts.candidates(NEWEST + 500, "between", 1).unwrap().unknown_through, 500);
+    }
+
+    #[test]
+    fn a_long_reason_can_have_any_text() {
+        let texts = texts([row(1, &"é".repeat(REASON_MOST + 1)), row(2, &"é".repeat(REASON_MOST)), row(3, "Needle")]);
+        assert_eq!(texts.candidates(3, "needle", 2).unwrap().ids, [3, 1].map(Uuid::from_u128));
+        assert_eq!(texts.candidates(3, "needle", 1), None);
     }
 }

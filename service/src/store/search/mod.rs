@@ -5,7 +5,7 @@
 //! history; what was decided along all, which mostly were; what belongs to one requester, type, place
 //! or policy along its own. Everything else that a list asks of a request is one probe of an index for
 //! each request that is walked over. What waits for one member is named by memory instead, where that
-//! knows all that is asked ([`super::unfinished`]).
+//! knows all that is asked ([`super::unfinished`]). So are the few requests that have a rare text ([`super::texts`]).
 
 mod conditions;
 pub mod found_by;
@@ -16,7 +16,8 @@ pub use order::{Cursor, Order, risk_rank};
 
 use super::Tx;
 use super::entities::{request_places, request_policies, requests};
-use super::requests::{due, of_rows};
+use super::requests::{due, numbered, of_rows};
+use super::texts::{self, Candidates};
 use super::unfinished::{Approvable, Unfinished, look};
 use crate::Error;
 use conditions::conditions;
@@ -38,6 +39,8 @@ pub struct Criteria {
     pub requester: Option<MemberId>,
     /// The one with this number.
     pub number: Option<u64>,
+    /// None with a higher number. Only [`select`] asks for it.
+    pub through: Option<i64>,
     /// At each of these places: at any of the resources that stand for it. A place without resources
     /// finds nothing.
     pub places: Vec<Vec<Uuid>>,
@@ -103,9 +106,12 @@ pub async fn find(
     page: &Part,
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
-    let rows = match of_memory(tx, organization, criteria, page, now).await? {
-        Some(rows) => rows,
-        None => of_database(tx, organization, criteria, *page, now).await?,
+    let rows = if let Some(rows) = of_memory(tx, organization, criteria, page, now).await? {
+        rows
+    } else if let Some(rows) = of_rare_text(tx, organization, criteria, page, now).await? {
+        rows
+    } else {
+        of_database(tx, organization, criteria, *page, now).await?
     };
     of_rows(tx, rows, now).await
 }
@@ -204,6 +210,7 @@ async fn of_memory(
         kind,
         requester,
         number,
+        through,
         places,
         policy,
         stale_before,
@@ -220,6 +227,7 @@ async fn of_memory(
         || policy.is_some()
         || text.is_some()
         || number.is_some()
+        || through.is_some()
     {
         return Ok(None);
     }
@@ -239,6 +247,42 @@ async fn of_memory(
     Ok(ids.iter().map(|id| rows.remove(id)).collect())
 }
 
+/// A text is rare if at most so many requests can have it.
+const RARE: usize = 200;
+
+/// What a rare text finds. The database would read every request, because the page never gets full.
+async fn of_rare_text(
+    tx: &Tx,
+    organization: OrganizationId,
+    criteria: &Criteria,
+    page: &Part,
+    now: Timestamp,
+) -> Result<Option<Vec<requests::Model>>, Error> {
+    let Some(text) = criteria.text.as_ref().filter(|text| text.actions.is_empty() && text.requesters.is_empty()) else {
+        return Ok(None);
+    };
+    let Some(Candidates { mut ids, unknown_through }) = texts::candidates(tx, organization, &text.part, RARE).await?
+    else {
+        return Ok(None);
+    };
+    if let Some(number) = text.number {
+        ids.extend(numbered(tx, organization, number).await?.map(|id| id.0));
+    }
+    let rank = |row: &requests::Model| place(row, page.order).rank();
+    let mut rows =
+        if ids.is_empty() { Vec::new() } else { select_few(organization, criteria, &ids, now).all(&**tx).await? };
+    rows.retain(|row| {
+        row.number > unknown_through && criteria.has(row.id) && page.after.is_none_or(|after| rank(row) > after.rank())
+    });
+    if unknown_through > 0 {
+        let older = Criteria { through: Some(unknown_through), ..criteria.clone() };
+        rows.extend(of_database(tx, organization, &older, *page, now).await?);
+    }
+    rows.sort_by_key(rank);
+    rows.truncate(usize::try_from(page.limit).unwrap_or(usize::MAX));
+    Ok(Some(rows))
+}
+
 /// Which part of a list is wanted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Part {
@@ -256,6 +300,7 @@ pub fn select(organization: OrganizationId, criteria: &Criteria, page: &Part, no
     let number = along.from(&mut query).into_column_ref();
     let number = || Expr::col(number.clone());
     query.cond_where(conditions(organization, criteria, along, now)).limit(page.limit);
+    query.and_where_option(criteria.through.map(|through| number().lte(through)));
     let rank = || Expr::col((requests::Entity, requests::Column::RiskRank));
     match page.after {
         Some(Cursor::Newest(last)) => query.and_where(number().lt(last)),

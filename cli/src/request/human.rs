@@ -1,7 +1,7 @@
 //! A request as text.
 
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, harmless, harmless_lines, listed, set_apart, span};
-use crate::progress::{blocked, ending, not_covered, reported};
+use crate::progress::{blocked, ending, not_covered, reported, superseded};
 use anstyle::Style;
 use governance::request::Verdict;
 use governance::wire::executors::ExecutorRef;
@@ -54,9 +54,7 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
     if let Some(says) = not_covered(request) {
         writeln!(out, "  {YELLOW}{says}{YELLOW:#}")?;
     }
-    if let Some(newer) = &request.superseded_by {
-        writeln!(out, "  {YELLOW}{}{YELLOW:#}", t!(requests.superseded, number = newer.number))?;
-    }
+    print_superseded(request, out)?;
     if let Some(why) = blocked(request) {
         writeln!(out, "  {YELLOW}{}{YELLOW:#}: {why}", t!(requests.cannot_run_now))?;
     }
@@ -95,7 +93,7 @@ fn execution(
     writeln!(out, "  {says}{next}")
 }
 
-/// Prints a request in few lines, for lists: what it is, and what each policy still needs.
+/// Prints a request in few lines, for lists: what it is, whether a newer one replaces it, and what each policy still needs.
 ///
 /// # Errors
 /// When it cannot be written.
@@ -103,8 +101,13 @@ pub fn print_summary(request: &RequestView, out: &mut dyn Write) -> io::Result<(
     heading(request, out)?;
     let reason = if request.reason.is_empty() { String::new() } else { format!(": {}", harmless(&request.reason)) };
     writeln!(out, "  {DIM}{}{DIM:#}{reason}", harmless(&request.requester.name))?;
+    print_superseded(request, out)?;
     let mut open = request.policies.iter().filter(|policy| request.state == StateName::Pending && !policy.satisfied);
     open.try_for_each(|policy| print_policy(policy, out))
+}
+
+fn print_superseded(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
+    superseded(request).map_or(Ok(()), |says| writeln!(out, "  {YELLOW}{says}{YELLOW:#}"))
 }
 
 fn heading(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {

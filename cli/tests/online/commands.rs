@@ -264,6 +264,19 @@ fn the_inbox_of_a_token_is_all_that_is_pending_and_of_a_person_what_waits_for_th
 }
 
 #[test]
+fn the_inbox_marks_a_request_that_a_newer_one_replaces() {
+    let stub = Stub::new(|_| {
+        let mut older = request();
+        older["supersededBy"] = json!({ "id": ID, "number": 48 });
+        Reply::json("200 OK", json!({ "items": [older, request()] }))
+    });
+    let place = Place::new();
+    let marked = "  El: Fix checkout\n  a newer request replaces this one: #48\n";
+    let done = place.countersign(&stub, &["inbox"]).done().expect(0, &["2 requests", marked]);
+    assert_eq!(done.out.matches("a newer request").count(), 1, "{}", done.out);
+}
+
+#[test]
 fn the_inbox_works_with_a_server_that_always_names_approvers() {
     let stub = Stub::new(|asked| {
         if query(asked).contains("eligible=") {

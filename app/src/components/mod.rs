@@ -21,6 +21,8 @@ pub mod notifications;
 #[cfg(feature = "ssr")]
 pub mod payload;
 #[cfg(feature = "ssr")]
+pub mod people;
+#[cfg(feature = "ssr")]
 pub mod plain_text;
 #[cfg(feature = "ssr")]
 pub mod policies;

@@ -6,6 +6,7 @@ use service::break_glass::FollowUpOwner;
 use words::view;
 
 use crate::components::markdown;
+use crate::components::people::PeopleList;
 use crate::form::{self, Typed};
 use crate::kit::{
     Button, Choice, ChoiceLayout, Disclosure, ErrorSummary, Field, Form, FormRow, Glyph, RadioGroup, TextArea,
@@ -25,9 +26,7 @@ pub fn ReviewForm(
     owners: Vec<FollowUpOwner>,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<ReviewSession>());
-    // All rows share one list: there can be thousands.
-    let people =
-        owners.into_iter().map(|owner| view! { <option value=owner.email>{owner.name}</option> }).collect_view();
+    let people: Vec<_> = owners.into_iter().map(|owner| (owner.name, owner.email)).collect();
     let mut labels = vec![
         ("account".to_owned(), t!(break_glass_session.account_label).to_owned()),
         ("justified".to_owned(), t!(break_glass_session.justified_field).to_owned()),
@@ -95,7 +94,7 @@ pub fn ReviewForm(
                 required=true
                 error=form.error("justified")
             />
-            <datalist id="follow-up-owners">{people}</datalist>
+            <PeopleList id="follow-up-owners" people />
             {first}
             <Disclosure summary=t!(break_glass_session.more_follow_ups) open><div class="form">{more}</div></Disclosure>
             <div class="actions"><Button variant=Variant::Primary icon=Glyph::Check guarded=true>{t!(break_glass_session.submit_review)}</Button></div>

@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::wanted::Wanted;
+use crate::components::people::PeopleList;
 use crate::kit::{Button, Card, Choice, Field, FormRow, Glyph, LinkButton, Select, Size, TextArea, TextInput, Variant};
 use crate::pages::requests::fields;
 
@@ -35,14 +36,14 @@ pub fn SimulatorForm(
         ["actor", "action", "target.project", "target.cluster", "at", "reason"].map(error);
     let of_environment = error("target.environment").or_else(|| error("target"));
     let active = members.into_iter().filter(|member| member.active);
-    let offered = active.map(|member| view! { <option value=member.email>{member.name}</option> }).collect_view();
+    let people: Vec<_> = active.map(|member| (member.name, member.email)).collect();
     let rows = reviews(&wanted, &errors).collect_view();
     let when = wanted.local(zone);
     view! {
         <form method="get" action="/simulator" class="form" id="simulation">
             // Enter in a field presses the first button, which would otherwise add or remove a review.
             <button class="sr-only" tabindex="-1" aria-hidden="true"></button>
-            <datalist id="everyone">{offered}</datalist>
+            <PeopleList id="everyone" people />
             <Card title=t!(simulator.request_title)>
                 <div class="form">
                     <Field name="actor" label=t!(simulator.requester_label) error=of_actor hint=t!(simulator.requester_hint)>

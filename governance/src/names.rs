@@ -1,9 +1,9 @@
-//! When two spellings are one name.
+//! When two spellings are one name, and how names are sorted.
 //!
 //! A name can be typed in several ways that look alike: `é` as one character or as two, a no-break space, capitals.
 //! Names are stored as they were typed and compared here, so that every part of Countersign gives the same answer.
 
-use crate::letters::{capital, composed, decomposed, lower, upper};
+use crate::letters::{capital, composed, decomposed, lower, unaccented, upper};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
@@ -17,6 +17,29 @@ pub fn key(name: &str) -> String {
     }
     // Upper case first: it makes one of letters that have only one capital, such as `ß` and `ss`.
     composed(&lower(&upper(&composed(&name))).replace("i\u{307}", "i"))
+}
+
+/// What names are sorted by for people: capitals and accents don't count, so "Équipe" comes between "Data" and "Finance".
+/// The order is the same for every language.
+pub fn sort_key(name: &str) -> String {
+    if name.is_ascii() {
+        return name.to_ascii_lowercase();
+    }
+    let mut plain = String::with_capacity(name.len());
+    for letter in unaccented(&key(name)).chars() {
+        // Unicode doesn't take these apart.
+        match letter {
+            'æ' => plain.push_str("ae"),
+            'œ' => plain.push_str("oe"),
+            'þ' => plain.push_str("th"),
+            'đ' | 'ð' => plain.push('d'),
+            'ħ' => plain.push('h'),
+            'ł' => plain.push('l'),
+            'ø' => plain.push('o'),
+            other => plain.push(other),
+        }
+    }
+    plain
 }
 
 /// Whether two texts are the same name.
@@ -153,6 +176,15 @@ mod tests {
             assert!(asked.contains(held), "{held:?} is not in {asked:?}");
         }
         assert_eq!(spellings("api").len(), 1);
+    }
+
+    #[test]
+    fn names_are_sorted_without_regard_to_capitals_and_accents() {
+        let sorted = ["Ærø", "api", "Équipe", "E\u{301}tude", "Eva", "İpek", "Łukasz", "Maß", "Mast", "Øst", "Zoe"];
+        let mut names = sorted;
+        names.reverse();
+        names.sort_by_cached_key(|name| sort_key(name));
+        assert_eq!(names, sorted);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use crate::action::Actions;
 use crate::evaluation::{Outlook, finish, for_every_requester, outlook};
 use crate::fields::FieldErrors;
 use crate::ids::TemplateId;
-use crate::letters::lower;
+use crate::names::sort_key;
 use crate::people::{Permission, Roster};
 use crate::policy::approvers::{Ground, eligible};
 use crate::policy::clocks::{Clocks, ZoneDatabase};
@@ -180,7 +180,7 @@ fn approving(policy: &Policy, roster: &Roster) -> Vec<Approving> {
     }
     let mut groups: Vec<Approving> = groups.into_iter().map(|(_, group)| group).collect();
     for group in &mut groups {
-        group.names.sort_by_cached_key(|name| lower(name));
+        group.names.sort_by_cached_key(|name| sort_key(name));
     }
     groups.sort_by_key(|group| group.names.len());
     groups

@@ -7,6 +7,7 @@ use crate::store::texts;
 use crate::store::{facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::{MemberId, RequestId, TeamId, TemplateId};
+use governance::names::sort_key;
 use governance::resources::Directory;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
@@ -116,7 +117,7 @@ fn best<T>(found: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, String)) -
     let mut found: Vec<T> = found.collect();
     found.sort_by_cached_key(|one| {
         let (last, name) = key(one);
-        (last, name.to_lowercase())
+        (last, sort_key(&name))
     });
     found.truncate(MOST);
     found

@@ -219,6 +219,20 @@ async fn a_team_lists_its_members_by_name_also_deactivated_ones() {
 }
 
 #[tokio::test]
+async fn teams_and_their_members_are_sorted_without_regard_to_accents() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let renamed = MemberBody { name: Some("Ángel".into()), ..MemberBody::default() };
+    members::update(system, &cast.di, cast.el.member, renamed, None).await.unwrap();
+    let body = TeamBody { name: "Ábaco".into(), members: texts(&["Bo", "Ángel", "Ana"]) };
+    teams::create(system, &cast.di, body, None).await.unwrap();
+    let first = teams::list(system, &cast.di).await.unwrap().remove(0);
+    assert_eq!(first.name, "Ábaco");
+    assert_eq!(first.members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>(), ["Ana", "Ángel", "Bo"]);
+    assert_eq!(teams::choices(system, &cast.di).await.unwrap()[0].name, "Ábaco");
+}
+
+#[tokio::test]
 async fn a_teams_name_is_unique_in_any_case_and_no_id() {
     let (world, cast) = world_with_cast().await;
     let create = async |name: &str, members: &[&str]| {

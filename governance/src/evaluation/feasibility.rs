@@ -6,8 +6,8 @@
 
 use super::supply::Supply;
 use crate::ids::MemberId;
-use crate::letters::lower;
 use crate::memo::Asked;
+use crate::names::sort_key;
 use crate::people::{Permission, Requesters, Roster};
 use crate::policy::Policy;
 use crate::policy::approvers::eligibility;
@@ -86,7 +86,7 @@ pub(crate) fn in_vain(requesters: &[(MemberId, Vec<String>)], roster: &Roster) -
         by_reasons.entry(reasons).or_default().push(roster.member_name(*id));
     }
     let sentence = |(reasons, mut names): (&[String], Vec<&str>)| {
-        names.sort_by_key(|name| lower(name));
+        names.sort_by_cached_key(|name| sort_key(name));
         let who = match names.as_slice() {
             [one] => (*one).to_owned(),
             [one, two] => t!(evaluation.one_or_other, first = one, second = two),

@@ -2,7 +2,7 @@
 
 use super::smallest::{Kind, Problem, State, solve};
 use crate::ids::MemberId;
-use crate::letters::lower;
+use crate::names::sort_key;
 use crate::people::{Requesters, Roster};
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
@@ -60,7 +60,7 @@ pub fn finish(
     let everyone = roster.members().map(|member| member.id);
     let problem = Problem::new(policies, approved, everyone, requester, roster);
     let (state, proven) = solve(&problem)?;
-    let by_name = |id: &MemberId| (lower(roster.member_name(*id)), *id);
+    let by_name = |id: &MemberId| (sort_key(roster.member_name(*id)), *id);
     let mut members = state.members(&problem);
     members.sort_by_cached_key(by_name);
     let proposed = members.iter().copied().collect();
@@ -171,7 +171,7 @@ impl Places<'_> {
 
     fn slot(&self, count: usize, from: BTreeSet<MemberId>, different_teams: bool, whole: Option<Kind>) -> Slot {
         let mut from: Vec<MemberId> = from.into_iter().collect();
-        from.sort_by_cached_key(|id| (lower(self.roster.member_name(*id)), *id));
+        from.sort_by_cached_key(|id| (sort_key(self.roster.member_name(*id)), *id));
         let name = |id: &MemberId| self.roster.member_name(*id);
         let says = match (from.as_slice(), whole) {
             ([one], _) => name(one).to_owned(),

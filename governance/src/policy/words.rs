@@ -7,7 +7,8 @@ use super::protects::every_action;
 use super::reminders::hours as in_hours;
 use super::{Approvers, Escalation, Hours, Quorum, Template, TimeMatch, UnknownTrigger};
 use crate::action::Actions;
-use crate::letters::{capital, lower};
+use crate::letters::capital;
+use crate::names::sort_key;
 use crate::people::Roster;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -133,7 +134,7 @@ fn names<'a>(all: impl Iterator<Item = &'a str>) -> String {
 
 fn sorted<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     let mut names: Vec<&str> = names.collect();
-    names.sort_by_key(|name| lower(name));
+    names.sort_by_cached_key(|name| sort_key(name));
     names
 }
 

@@ -6,7 +6,7 @@ use crate::evaluation::feasibility;
 use crate::event::{Actor, Happening, MemberRef};
 use crate::facts::Facts;
 use crate::ids::MemberId;
-use crate::letters::lower;
+use crate::names::sort_key;
 use crate::people::Roster;
 use crate::refusal::Refusal;
 use chrono::TimeDelta;
@@ -42,7 +42,7 @@ impl Request {
             };
             return Err(Refusal::NobodyToNudge(says));
         }
-        all.sort_by_cached_key(|id| (lower(roster.member_name(*id)), *id));
+        all.sort_by_cached_key(|id| (sort_key(roster.member_name(*id)), *id));
         Ok(all)
     }
 

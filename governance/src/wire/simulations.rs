@@ -8,6 +8,7 @@ use crate::facts::Facts;
 use crate::fields::FieldErrors;
 use crate::gate::Gate;
 use crate::ids::{MemberId, RequestId};
+use crate::names::sort_key;
 use crate::payload::{self, Digest};
 use crate::people::{Permission, Roster};
 use crate::policy::{Mode, Policy};
@@ -296,7 +297,7 @@ impl SimulatedStanding {
                 ground: ground.says(roster),
             })
             .collect();
-        eligible.sort_by_cached_key(|member| (member.name.to_lowercase(), member.id));
+        eligible.sort_by_cached_key(|member| (sort_key(&member.name), member.id));
         Self {
             mode: standing.mode,
             bindings: bindings

@@ -3,6 +3,7 @@
 use crate::store::{Tx, delegations, facts};
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
+use governance::names::sort_key;
 use governance::people::Roster;
 use governance::wire::Ref;
 use governance::wire::delegations::DelegationView;
@@ -55,7 +56,7 @@ pub async fn own(system: &System, caller: &Caller) -> Result<OwnDelegations, Err
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut others: Vec<&Member> =
         roster.members().filter(|member| member.active && member.id != caller.member).collect();
-    others.sort_by_cached_key(|member| (member.name.to_lowercase(), member.id));
+    others.sort_by_cached_key(|member| (sort_key(&member.name), member.id));
     let policies = facts::policy_set(&tx, caller.organization).await?;
     let accepting = policies.by_name().into_iter().filter(|policy| policy.template.allow_delegates);
     Ok(OwnDelegations {

@@ -25,7 +25,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, 
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut roles: Vec<_> = roster.roles().map(|role| views::role(role, &roster)).collect();
-    roles.sort_by_cached_key(|role| role.name.to_lowercase());
+    roles.sort_by_cached_key(|role| names::sort_key(&role.name));
     Ok(roles)
 }
 

@@ -7,6 +7,7 @@ use crate::store::{Tx, events, facts, members, organizations, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, TeamId};
+use governance::names::sort_key;
 use governance::payload::Digest;
 use governance::people::{Roster, Team};
 use governance::wire::Ref;
@@ -22,7 +23,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut teams: Vec<_> = roster.teams().map(|team| view(team, &roster)).collect();
-    teams.sort_by_cached_key(|team| team.name.to_lowercase());
+    teams.sort_by_cached_key(|team| sort_key(&team.name));
     Ok(teams)
 }
 

@@ -1,6 +1,7 @@
 //! The directory as the doors show it.
 
 use governance::ids::{MemberId, TeamId};
+use governance::names::sort_key;
 use governance::people::{Member, OrgRole, Roster};
 use governance::resources::{Cluster, Directory, Environment, Project};
 use governance::wire::Ref;
@@ -75,6 +76,6 @@ pub(super) fn cluster(cluster: &Cluster, directory: &Directory) -> ClusterView {
 
 pub(super) fn by_name(refs: impl Iterator<Item = Ref>) -> Vec<Ref> {
     let mut refs: Vec<_> = refs.collect();
-    refs.sort_by_cached_key(|one| one.name.to_lowercase());
+    refs.sort_by_cached_key(|one| sort_key(&one.name));
     refs
 }

@@ -4,6 +4,7 @@ use super::{authorize, view};
 use crate::store::{facts, service_accounts as store, tokens};
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;
+use governance::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountView;
@@ -31,7 +32,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
     tx.permissions(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut all: Vec<Ref> = roster.service_accounts().map(|account| Ref::new(account.id.0, &account.name)).collect();
-    all.sort_by_cached_key(|account| account.name.to_lowercase());
+    all.sort_by_cached_key(|account| sort_key(&account.name));
     Ok(all)
 }
 

@@ -11,6 +11,7 @@ use crate::store::{Tx, events, facts};
 use crate::{Caller, Error, Idempotency, System, secret, tokens};
 use governance::event::Happening;
 use governance::ids::OrganizationId;
+use governance::names::sort_key;
 use governance::wire::Ref;
 use governance::wire::single_sign_on::{ScimBody, ScimToken, ScimView};
 use governance::{FieldErrors, Permission, Roster};
@@ -91,7 +92,7 @@ pub(in crate::accounts::providers) async fn views(
     for connection in connections::of_organization(tx, organization).await? {
         let sent = groups::find(tx, connection.id, Lookup::All, WithUsers::None).await?;
         let mut groups: Vec<_> = sent.into_iter().map(|group| group.attributes.display_name).collect();
-        groups.sort_by_cached_key(|name| name.to_lowercase());
+        groups.sort_by_cached_key(|name| sort_key(name));
         views.push(ScimView {
             provider: name_of(system, &connection.issuer).to_owned(),
             url: url(system),

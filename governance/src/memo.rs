@@ -8,7 +8,7 @@ use crate::requesters::Requesters;
 use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// How much is remembered at once.
 const MOST: usize = 2_000;
@@ -144,6 +144,8 @@ pub(crate) struct Memos {
     pub outlooks: Memo,
     pub situations: Situations,
     pub recent: Recent,
+    /// The members of each team, sorted by name.
+    pub sorted_teams: OnceLock<BTreeMap<TeamId, Vec<MemberId>>>,
 }
 
 impl fmt::Debug for Memos {

@@ -201,6 +201,18 @@ impl Roster {
         self.everyone.all_in_team.get(&id).map_or(&[], Vec::as_slice)
     }
 
+    /// The members of a team, active or not, by name. All teams are sorted once for each roster.
+    pub fn all_in_team_by_name(&self, id: TeamId) -> &[MemberId] {
+        let sorted = self.memos().sorted_teams.get_or_init(|| {
+            let mut teams = self.everyone.all_in_team.clone();
+            for members in teams.values_mut() {
+                members.sort_by_cached_key(|member| names::sort_key(self.member_name(*member)));
+            }
+            teams
+        });
+        sorted.get(&id).map_or(&[], Vec::as_slice)
+    }
+
     /// The active members who hold an org role, in the order of their ids.
     pub fn with_role(&self, id: OrgRoleId) -> &[MemberId] {
         self.everyone.with_role.get(&id).map_or(&[], Vec::as_slice)

@@ -233,6 +233,22 @@ async fn teams_and_their_members_are_sorted_without_regard_to_accents() {
 }
 
 #[tokio::test]
+async fn the_summary_of_a_team_names_its_first_members_and_counts_the_others() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let body = TeamBody { name: "Ábaco".into(), members: texts(&["El", "Di", "Cy", "Bo", "Ana"]) };
+    teams::create(system, &cast.di, body, None).await.unwrap();
+    let first = teams::summaries(system, &cast.el).await.unwrap().remove(0);
+    assert_eq!((first.name.as_str(), first.other_members), ("Ábaco", 1));
+    assert_eq!(first.first_members, ["Ana", "Bo", "Cy", "Di"]);
+
+    let renamed = MemberBody { name: Some("Ángel".into()), ..MemberBody::default() };
+    members::update(system, &cast.di, cast.el.member, renamed, None).await.unwrap();
+    let first = teams::summaries(system, &cast.el).await.unwrap().remove(0);
+    assert_eq!(first.first_members, ["Ana", "Ángel", "Bo", "Cy"]);
+}
+
+#[tokio::test]
 async fn a_teams_name_is_unique_in_any_case_and_no_id() {
     let (world, cast) = world_with_cast().await;
     let create = async |name: &str, members: &[&str]| {

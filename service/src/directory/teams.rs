@@ -27,6 +27,41 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
     Ok(teams)
 }
 
+/// How many members a [`TeamSummary`] names.
+const NAMED: usize = 4;
+
+/// A team in a list for people.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TeamSummary {
+    pub id: TeamId,
+    pub name: String,
+    /// The names of its first few members, active or not.
+    pub first_members: Vec<String>,
+    /// How many more members it has.
+    pub other_members: usize,
+}
+
+/// The teams by name, each with a few of its members. Unlike [`list`], it takes no longer for large teams.
+///
+/// # Errors
+/// Only internal ones.
+pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSummary>, Error> {
+    let tx = reading(system, caller).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    let summary = |team: &Team| {
+        let members = roster.all_in_team_by_name(team.id);
+        TeamSummary {
+            id: team.id,
+            name: team.name.clone(),
+            first_members: members.iter().take(NAMED).map(|id| roster.member_name(*id).to_owned()).collect(),
+            other_members: members.len().saturating_sub(NAMED),
+        }
+    };
+    let mut teams: Vec<_> = roster.teams().map(summary).collect();
+    teams.sort_by_cached_key(|team| sort_key(&team.name));
+    Ok(teams)
+}
+
 /// The teams by name, to choose from. Quicker than [`list`], which names their members.
 ///
 /// # Errors

@@ -1,9 +1,8 @@
 //! `/settings/teams`.
 
 use governance::Permission;
-use governance::wire::directory::TeamView;
 use leptos::prelude::*;
-use service::directory::teams;
+use service::directory::teams::{self, TeamSummary};
 use words::view;
 
 use crate::components::settings::{SameNames, Section, SettingsFrame};
@@ -11,23 +10,20 @@ use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, 
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
-/// How many names a row shows.
-const NAMES: usize = 4;
-
-/// Every team with its members.
+/// Every team with its first few members.
 #[component]
 pub fn TeamsPage() -> impl IntoView {
     page::inside(
         async {
             let viewer = viewer().await?;
-            let teams = teams::list(&system()?, &viewer.caller).await?;
+            let teams = teams::summaries(&system()?, &viewer.caller).await?;
             Ok::<_, Refused>((viewer, teams))
         },
         |(viewer, teams)| body(viewer, teams),
     )
 }
 
-fn body(viewer: Viewer, teams: Vec<TeamView>) -> impl IntoView {
+fn body(viewer: Viewer, teams: Vec<TeamSummary>) -> impl IntoView {
     let may = viewer.may(Permission::MembersManage);
     let new = || view! { <LinkButton href="/settings/teams/new" variant=Variant::Primary icon=Glyph::Plus>{t!(teams.new)}</LinkButton> };
     let actions = (may && !teams.is_empty()).then(new);
@@ -56,11 +52,10 @@ fn body(viewer: Viewer, teams: Vec<TeamView>) -> impl IntoView {
     }
 }
 
-fn row(team: TeamView) -> impl IntoView {
-    let count = team.members.len();
-    let mut names: Vec<_> = team.members.into_iter().take(NAMES).map(|member| member.name).collect();
-    if count > NAMES {
-        names.push(t!(teams.other_members, count = count - NAMES));
+fn row(team: TeamSummary) -> impl IntoView {
+    let mut names = team.first_members;
+    if team.other_members > 0 {
+        names.push(t!(teams.other_members, count = team.other_members));
     }
     let names = if names.is_empty() { t!(teams.no_members).to_owned() } else { names.join(", ") };
     view! {

@@ -67,6 +67,7 @@ test("org roles, and members who hold them", async ({ owner, join, visit, axe })
   await expect(main(ana)).toContainText("Ana");
 
   await owner.getByRole("link", { name: "Deactivate member…" }).click();
+  await expect(main(owner)).toContainText("This change won't block any approvals");
   await owner.getByRole("button", { name: "Deactivate member" }).click();
   await expectNotice(owner, "Ana Ruiz was deactivated.");
   await ana.goto("/approvals");

@@ -3,10 +3,11 @@
 use crate::support::{Cast, World, no, world_with_cast};
 use governance::impact::Impact;
 use governance::policy::PolicyBody;
+use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;
 use governance::wire::directory::{MemberBody, OrgRoleBody, TeamBody};
 use governance::wire::policies::BindBody;
-use governance::wire::requests::{OpenBody, RequestView, TargetBody};
+use governance::wire::requests::{OpenBody, RequestView, ReviewBody, TargetBody};
 use service::directory::{members, org_roles, teams};
 use service::{Error, bindings, policies, requests};
 
@@ -76,6 +77,24 @@ async fn a_change_that_leaves_enough_needs_no_confirmation() {
     let (world, cast, _) = waiting().await;
     members::update(&world.system, &cast.di, cast.cy.member, inactive(), None).await.unwrap();
     members::update(&world.system, &cast.di, cast.cy.member, inactive(), None).await.unwrap();
+}
+
+#[tokio::test]
+async fn approved_requests_that_a_deactivation_reopens_are_named_and_need_no_confirmation() {
+    let (world, cast, request) = waiting().await;
+    let (system, cy) = (&world.system, cast.cy.member);
+    for approver in [&cast.ana, &cast.cy] {
+        requests::review(system, approver, request.id, ReviewBody::new(Verdict::Approve, "")).await.unwrap();
+    }
+    let reopened = members::reopened_by_deactivation(system, &cast.di, cy).await.unwrap();
+    assert_eq!(reopened.iter().map(|one| one.id).collect::<Vec<_>>(), [request.id]);
+    assert!(members::reopened_by_deactivation(system, &cast.di, cast.bo.member).await.unwrap().is_empty());
+    let refused = members::reopened_by_deactivation(system, &cast.bo, cy).await;
+    assert_eq!(no(refused), "you need the permission members.manage for that");
+
+    members::update(system, &cast.di, cy, inactive(), None).await.unwrap();
+    requests::upkeep::run(system).await.unwrap();
+    assert_eq!(requests::show(system, &cast.di, request.id).await.unwrap().state, StateName::Pending);
 }
 
 #[tokio::test]

@@ -1,4 +1,4 @@
-//! What a change of membership makes impossible that was possible before.
+//! What a change of membership makes impossible that was possible before, and which approvals it undoes.
 
 mod lockout;
 
@@ -73,6 +73,16 @@ pub struct RequestImpact {
     /// "#42 release.deploy to api / production".
     pub subject: String,
     pub reasons: Vec<String>,
+}
+
+/// An approved request that would go back to pending. It's no part of an [`Impact`], because it needs no confirmation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReopenedRequest {
+    pub id: RequestId,
+    /// "#42 release.deploy to api / production".
+    pub subject: String,
+    /// What each policy would need again.
+    pub needs: Vec<String>,
 }
 
 impl Impact {
@@ -162,6 +172,31 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
     }
     impossible.sort_by_key(|request| request.number);
     Impact { policies, requests: impossible, members: Vec::new() }
+}
+
+/// Those of these requests that are approved, and whose approvals suffice `before` a change of people but not `after` it.
+/// [`Request::reopen`] sets them back to pending.
+pub fn reopened(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<ReopenedRequest> {
+    let mut blocked = Blocked::by(after);
+    let mut found = Vec::new();
+    for request in requests {
+        let rests_on_approvals = request.state.name() == StateName::Approved && request.session.is_none();
+        if !rests_on_approvals || request.quorum_holds(after) || !request.quorum_holds(before) {
+            continue;
+        }
+        let mut needs = Vec::new();
+        for (matched, verdict) in request.enforced().zip(request.verdicts(after)) {
+            let Some(missing) = verdict.needs(&matched.policy, after) else { continue };
+            let policy = &matched.policy.template.name;
+            needs.push(if blocked.has(&matched.policy, request.requesters()) {
+                t!(impact.would_need_in_vain, policy, missing)
+            } else {
+                t!(impact.would_need, policy, missing)
+            });
+        }
+        found.push(ReopenedRequest { id: request.id, subject: request.subject(), needs });
+    }
+    found
 }
 
 /// Which policies no one could satisfy by one roster. Quick for thousands of requests, so it can find the few that

@@ -1,7 +1,7 @@
 //! What a change of membership makes impossible.
 
 use crate::cast::{approvals, approved_by, change_member, deactivate, everywhere, leave, needs, opened};
-use governance::impact::{Impact, impact};
+use governance::impact::{Impact, impact, reopened};
 use governance::policy::Quorum;
 use governance::samples::{ANA, BO, CY, DATA, DI, EL, SECURITY, SRE, TECH_LEAD, policy, production_gate};
 use governance::{Facts, Mode, Policy, Request, Scope};
@@ -146,4 +146,25 @@ fn a_request_names_a_policy_once_however_much_it_lacks() {
     let says = of(&before, &after, &[opened(&before)]).requests[0].reasons.join("; ");
     assert!(says.contains("member of SRE") && says.contains("the role tech-lead"), "{says}");
     assert_eq!(says.matches("Production Deploy Gate").count(), 1, "{says}");
+}
+
+#[test]
+fn an_approved_request_is_reopened_only_if_it_loses_an_approval_that_it_needs() {
+    let before = everywhere([needs(2)]);
+    let requests = [approved_by(&before, &[ANA]), approved_by(&before, &[ANA, BO])];
+    let without = |member| changed(&before, |facts| deactivate(facts, member)).roster;
+    let found = reopened(&before.roster, &without(ANA), &requests);
+    assert_eq!(found.len(), 1, "the first one is still pending");
+    assert_eq!(found[0].subject, "#42 release.deploy to api / production");
+    assert_eq!(found[0].needs, ["Gate would need 1 approval"]);
+    assert!(reopened(&before.roster, &without(CY), &requests).is_empty());
+    assert!(reopened(&without(ANA), &without(ANA), &requests).is_empty(), "it was lost before");
+}
+
+#[test]
+fn a_reopened_request_says_if_it_could_not_be_approved_again() {
+    let before = everywhere([needs(4)]);
+    let after = changed(&before, |facts| deactivate(facts, ANA));
+    let found = reopened(&before.roster, &after.roster, &[approved_by(&before, &[ANA, BO, CY, DI])]);
+    assert_eq!(found[0].needs, ["Gate would need 1 approval, but not enough people could approve"]);
 }

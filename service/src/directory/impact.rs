@@ -9,12 +9,12 @@ use crate::store::search::{self, Criteria, Order, States};
 use crate::store::unfinished::look_or_read;
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
-use governance::PolicySet;
-use governance::impact::{Impact, impact, takes};
+use governance::impact::{Impact, ReopenedRequest, impact, reopened, takes};
 use governance::payload::Digest;
 use governance::people::{Member, OrgRole, Roster};
+use governance::{PolicySet, StateName};
 
-/// How many pending requests are read at a time.
+/// How many requests are read at a time.
 const BATCH: usize = 500;
 
 /// Before a change: lets it pass if nothing becomes impossible, or if the caller has confirmed what
@@ -52,6 +52,29 @@ pub(crate) async fn of(
     for ids in blocked.chunks(BATCH) {
         let batch = search::find_few(tx, organization, &pending, ids, Order::Oldest, now).await?;
         found.requests.extend(impact(before, after, &PolicySet::default(), &batch).requests);
+    }
+    Ok(found)
+}
+
+/// The approved requests that go back to pending between two rosters, the oldest first.
+pub(super) async fn reopened_requests(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    before: &Roster,
+    after: &Roster,
+) -> Result<Vec<ReopenedRequest>, Error> {
+    let (organization, now) = (caller.organization, system.now());
+    let candidates = look_or_read(tx, organization, |all| {
+        let approved = all.iter().filter(|request| request.is(StateName::Approved, now));
+        approved.map(|request| request.id).collect::<Vec<_>>()
+    })
+    .await?;
+    let approved = Criteria { states: States::Only(StateName::Approved), ..Criteria::default() };
+    let mut found = Vec::new();
+    for ids in candidates.chunks(BATCH) {
+        let batch = search::find_few(tx, organization, &approved, ids, Order::Oldest, now).await?;
+        found.extend(reopened(before, after, &batch));
     }
     Ok(found)
 }

@@ -10,11 +10,11 @@ use crate::accounts::providers::Managed;
 use crate::break_glass::ending::Approved;
 use crate::page::Seek;
 use crate::requests::superseding::undisturbed;
-use crate::store::{erasures, events, facts, members, organizations, scim};
+use crate::store::{Tx, erasures, events, facts, members, organizations, scim};
 use crate::{Caller, Error, System, delegations, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, OrgRoleId, TeamId};
-use governance::impact::Impact;
+use governance::impact::{Impact, ReopenedRequest};
 use governance::payload::Digest;
 use governance::people::{Member, Roster};
 use governance::wire::Page;
@@ -136,11 +136,31 @@ async fn update_once(
 /// [`Error::NotFound`], a missing permission.
 pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: MemberId) -> Result<Impact, Error> {
     let tx = system.store.read().await?;
+    let (before, after) = around_deactivation(&tx, caller, id).await?;
+    impact::of(&tx, system, caller, &before, &after).await
+}
+
+/// The approved requests that deactivating a member would set back to pending.
+///
+/// # Errors
+/// [`Error::NotFound`], a missing permission.
+pub async fn reopened_by_deactivation(
+    system: &System,
+    caller: &Caller,
+    id: MemberId,
+) -> Result<Vec<ReopenedRequest>, Error> {
+    let tx = system.store.read().await?;
+    let (before, after) = around_deactivation(&tx, caller, id).await?;
+    impact::reopened_requests(&tx, system, caller, &before, &after).await
+}
+
+/// The rosters before and after a deactivation, for a caller who can deactivate members.
+async fn around_deactivation(tx: &Tx, caller: &Caller, id: MemberId) -> Result<(Roster, Roster), Error> {
     tx.authorize(caller, Permission::MembersManage).await?;
-    let roster = facts::roster(&tx, caller.organization).await?;
-    let before = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
-    let after = Member { active: false, ..before.clone() };
-    impact::of(&tx, system, caller, &roster, &with(&after, &roster)).await
+    let before = facts::roster(tx, caller.organization).await?;
+    let member = before.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
+    let after = with(&Member { active: false, ..member.clone() }, &before);
+    Ok((before, after))
 }
 
 /// The roster with a member as they are to be.

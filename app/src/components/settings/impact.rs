@@ -1,6 +1,6 @@
 //! What a change of membership would make impossible, and the question whether to make it.
 
-use governance::impact::Impact;
+use governance::impact::{Impact, ReopenedRequest};
 use leptos::prelude::*;
 use words::view;
 
@@ -72,14 +72,25 @@ pub fn ConfirmImpact(
     })
 }
 
-/// In a question before a step: what it would make impossible, and that who answers it has seen it.
-/// Nothing where that is nothing.
+/// In a question before a step: what it would block, with the field that confirms it, and which approved requests it
+/// would reopen. If it does neither, it says so.
 #[component]
 pub fn ForewarnedOf(
     /// What it would make impossible.
     impact: Impact,
+    /// The approved requests that would go back to pending.
+    reopened: Vec<ReopenedRequest>,
 ) -> impl IntoView {
-    (!impact.is_empty()).then(|| {
+    let harmless = (impact.is_empty() && reopened.is_empty()).then(|| {
+        view! { <Notice tone=Tone::Ok><p>{t!(impact.blocks_nothing)}</p></Notice> }
+    });
+    let reopened = (!reopened.is_empty()).then(|| {
+        let title = t!(impact.reopens_title, count = reopened.len());
+        let lines = reopened.into_iter().map(|one| (format!("/approvals/{}", one.id), one.subject, one.needs));
+        let list = listed(t!(impact.reopened_lead), lines.collect());
+        view! { <Notice tone=Tone::Warn title>{list}</Notice> }
+    });
+    let blocked = (!impact.is_empty()).then(|| {
         let (seen, title) = (impact.digest().to_string(), heading(&impact));
         view! {
             <Notice tone=Tone::Warn title>
@@ -87,7 +98,8 @@ pub fn ForewarnedOf(
             </Notice>
             <input type="hidden" name="confirmed" value=seen />
         }
-    })
+    });
+    view! { {blocked} {reopened} {harmless} }
 }
 
 /// A step that came back: why it was refused, or its preview with the button that confirms it.
@@ -152,6 +164,10 @@ mod tests {
         }
     }
 
+    fn forewarned(impact: Impact, reopened: Vec<ReopenedRequest>) -> String {
+        Owner::new().with(|| view! { <ForewarnedOf impact reopened /> }.to_html().replace("<!>", ""))
+    }
+
     #[test]
     fn policies_and_requests_are_linked_with_their_reasons() {
         let html =
@@ -177,9 +193,21 @@ mod tests {
 
     #[test]
     fn nothing_is_asked_where_nothing_becomes_impossible() {
-        let html = Owner::new()
-            .with(|| view! { <ConfirmImpact impact=None /> <ForewarnedOf impact=Impact::default() /> }.to_html());
+        let html = Owner::new().with(|| view! { <ConfirmImpact impact=None /> }.to_html());
         assert!(!html.contains("confirmed"), "{html}");
+        let html = forewarned(Impact::default(), Vec::new());
+        assert!(!html.contains("confirmed") && html.contains(t!(impact.blocks_nothing)), "{html}");
+        assert!(!forewarned(impact(1), Vec::new()).contains(t!(impact.blocks_nothing)));
+    }
+
+    #[test]
+    fn approved_requests_that_go_back_to_pending_are_linked() {
+        let needs = vec!["Gate would need 1 approval".to_owned()];
+        let request = ReopenedRequest { id: RequestId(Uuid::nil()), subject: "#7 release.deploy".into(), needs };
+        let html = forewarned(Impact::default(), vec![request]);
+        assert!(html.contains("1 approved request will go back to pending"), "{html}");
+        assert!(html.contains(">#7 release.deploy</a>: Gate would need 1 approval."), "{html}");
+        assert!(!html.contains("confirmed") && !html.contains(t!(impact.blocks_nothing)), "{html}");
     }
 
     #[test]

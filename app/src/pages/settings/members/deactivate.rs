@@ -2,7 +2,7 @@
 
 use governance::Permission;
 use governance::ids::MemberId;
-use governance::impact::Impact;
+use governance::impact::{Impact, ReopenedRequest};
 use governance::wire::directory::MemberView;
 use leptos::prelude::*;
 use service::directory::members;
@@ -21,10 +21,11 @@ struct Deactivation {
     member: MemberView,
     /// What it would make impossible.
     impact: Impact,
+    reopened: Vec<ReopenedRequest>,
 }
 
-/// Asks whether to deactivate a member, and shows what that would block. Finding that out looks at all members and
-/// pending requests, so the member's own page doesn't do it.
+/// Asks whether to deactivate a member, and shows what that would block or reopen. Finding that out looks at all members
+/// and unfinished requests, so the member's own page doesn't do it.
 #[component]
 pub fn DeactivateMemberPage() -> impl IntoView {
     page::inside(load(), |deactivation| deactivation.map(body))
@@ -40,11 +41,12 @@ async fn load() -> Result<Option<Deactivation>, Refused> {
         return Ok(None);
     }
     let impact = members::impact_of_deactivation(&system, &viewer.caller, id).await?;
-    Ok(Some(Deactivation { viewer, member, impact }))
+    let reopened = members::reopened_by_deactivation(&system, &viewer.caller, id).await?;
+    Ok(Some(Deactivation { viewer, member, impact, reopened }))
 }
 
 fn body(deactivation: Deactivation) -> impl IntoView {
-    let Deactivation { viewer, member, impact } = deactivation;
+    let Deactivation { viewer, member, impact, reopened } = deactivation;
     let posted = form::of::<DeactivateMember>();
     let errors = posted.problems(&[]);
     let outdated = posted.impact().is_some().then(|| {
@@ -62,7 +64,7 @@ fn body(deactivation: Deactivation) -> impl IntoView {
                 <Form action={form::action::<DeactivateMember>()}>
                     <p>{t!(members.deactivate_text)}</p>
                     <input type="hidden" name="id" value=id />
-                    <ForewarnedOf impact />
+                    <ForewarnedOf impact reopened />
                     <FormFooter>
                         <Button variant=Variant::Danger>{confirm}</Button>
                         <LinkButton href variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>

@@ -74,4 +74,6 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     browser.get(&page).await.assert_header("location", &member_page);
     let own_page = format!("/settings/members/{}", owner.member);
     browser.get(&format!("{own_page}/deactivate")).await.assert_header("location", &own_page);
+    let own = browser.get(&own_page).await.text();
+    assert!(own.contains("deactivate yourself") && !viewed.contains("deactivate yourself"), "{own}");
 }

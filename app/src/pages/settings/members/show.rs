@@ -101,6 +101,9 @@ fn body(shown: Shown) -> impl IntoView {
         view! { <ShownOnce title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
     });
     let activity = manages.then(|| view! { <ActivityCard member=member.clone() deactivated_by /> });
+    let own = (may && me.0 == member.id).then(|| {
+        view! { <Card title=t!(members.deactivate_title)><p class="text-muted">{t!(members.deactivate_yourself)}</p></Card> }
+    });
     view! {
         <SettingsFrame viewer section=Section::Members title=member.name.clone() badges=Some(badges.into_any())>
             <ErrorSummary title=t!(members.not_reactivated) errors={form::of::<ReactivateMember>().problems(&[])} />
@@ -111,6 +114,7 @@ fn body(shown: Shown) -> impl IntoView {
             {edit}
             {password}
             {activity}
+            {own}
             {erase}
         </SettingsFrame>
     }

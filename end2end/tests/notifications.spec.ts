@@ -89,3 +89,22 @@ test("one chooses what to be told", async ({ rest, join, visit, axe }) => {
   await visit(bo, "/notifications");
   await expect(lines(bo)).toHaveCount(0);
 });
+
+test("the largest count leaves the bell and the next icon in view", async ({ owner, visit }) => {
+  await visit(owner, "/notifications");
+  const covered = await owner.locator("#bell").evaluate((bell) => {
+    bell.querySelector(".bell-count")!.removeAttribute("hidden");
+    const count = bell.querySelector(".bell-count .count")!;
+    count.textContent = "99+";
+    const badge = count.getBoundingClientRect();
+    const share = (icon: DOMRect) => {
+      const width = Math.min(badge.right, icon.right) - Math.max(badge.left, icon.left);
+      const height = Math.min(badge.bottom, icon.bottom) - Math.max(badge.top, icon.top);
+      return (Math.max(width, 0) * Math.max(height, 0)) / (icon.width * icon.height);
+    };
+    const [own, next] = [bell, bell.nextElementSibling!].map((part) => share(part.querySelector("svg")!.getBoundingClientRect()));
+    return { own, next };
+  });
+  expect(covered.own).toBeLessThan(0.15);
+  expect(covered.next).toBe(0);
+});

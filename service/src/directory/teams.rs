@@ -7,6 +7,7 @@ use crate::store::{Tx, events, facts, members, organizations, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, TeamId};
+use governance::names::sort_key;
 use governance::payload::Digest;
 use governance::people::{Roster, Team};
 use governance::wire::Ref;
@@ -22,7 +23,42 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut teams: Vec<_> = roster.teams().map(|team| view(team, &roster)).collect();
-    teams.sort_by_cached_key(|team| team.name.to_lowercase());
+    teams.sort_by_cached_key(|team| sort_key(&team.name));
+    Ok(teams)
+}
+
+/// How many members a [`TeamSummary`] names.
+const NAMED: usize = 4;
+
+/// A team in a list for people.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TeamSummary {
+    pub id: TeamId,
+    pub name: String,
+    /// The names of its first few members, active or not.
+    pub first_members: Vec<String>,
+    /// How many more members it has.
+    pub other_members: usize,
+}
+
+/// The teams by name, each with a few of its members. Unlike [`list`], it takes no longer for large teams.
+///
+/// # Errors
+/// Only internal ones.
+pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSummary>, Error> {
+    let tx = reading(system, caller).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    let summary = |team: &Team| {
+        let members = roster.all_in_team_by_name(team.id);
+        TeamSummary {
+            id: team.id,
+            name: team.name.clone(),
+            first_members: members.iter().take(NAMED).map(|id| roster.member_name(*id).to_owned()).collect(),
+            other_members: members.len().saturating_sub(NAMED),
+        }
+    };
+    let mut teams: Vec<_> = roster.teams().map(summary).collect();
+    teams.sort_by_cached_key(|team| sort_key(&team.name));
     Ok(teams)
 }
 

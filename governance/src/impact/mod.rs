@@ -161,9 +161,7 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
             was &= !old.has(policy, request.requesters());
             let name = &policy.template.name;
             let found = new.judged(policy).reasons(request.requesters());
-            if !found.is_empty() {
-                reasons.push(format!("{name} {}", found.join("; ")));
-            }
+            reasons.extend(found.iter().map(|reason| format!("{name} {reason}")));
         }
         if was && !reasons.is_empty() {
             let (id, number, subject) = (request.id, request.number, request.subject());

@@ -137,18 +137,6 @@ fn the_digest_of_what_becomes_impossible_names_all_of_it() {
 }
 
 #[test]
-fn a_request_names_a_policy_once_however_much_it_lacks() {
-    let before = everywhere([production_gate()]);
-    let after = changed(&before, |facts| {
-        deactivate(facts, ANA);
-        leave(facts, BO, SRE);
-    });
-    let says = of(&before, &after, &[opened(&before)]).requests[0].reasons.join("; ");
-    assert!(says.contains("member of SRE") && says.contains("the role tech-lead"), "{says}");
-    assert_eq!(says.matches("Production Deploy Gate").count(), 1, "{says}");
-}
-
-#[test]
 fn an_approved_request_is_reopened_only_if_it_loses_an_approval_that_it_needs() {
     let before = everywhere([needs(2)]);
     let requests = [approved_by(&before, &[ANA]), approved_by(&before, &[ANA, BO])];

@@ -12,6 +12,7 @@ use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{EnvironmentId, ProjectId};
 use governance::labels::{self, Labels};
+use governance::names::sort_key;
 use governance::resources::{Directory, Environment};
 use governance::wire::directory::{EnvironmentBody, EnvironmentView};
 use governance::{FieldErrors, Permission, Place};
@@ -25,7 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentVie
     let directory = facts::directory(&tx, caller.organization).await?;
     let all = directory.environments();
     let mut environments: Vec<_> = all.map(|environment| views::environment(environment, &directory)).collect();
-    environments.sort_by_cached_key(|one| (one.project.name.clone(), one.name.to_lowercase()));
+    environments.sort_by_cached_key(|one| (one.project.name.clone(), sort_key(&one.name)));
     Ok(environments)
 }
 

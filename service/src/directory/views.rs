@@ -38,7 +38,7 @@ pub(super) fn role(role: &OrgRole, roster: &Roster) -> OrgRoleView {
 pub(super) fn project(project: &Project, directory: &Directory) -> ProjectView {
     let here = directory.environments().filter(|environment| environment.project == project.id);
     let mut environments: Vec<_> = here.map(|one| environment(one, directory)).collect();
-    environments.sort_by_cached_key(|environment| environment.name.to_lowercase());
+    environments.sort_by_cached_key(|environment| sort_key(&environment.name));
     ProjectView {
         id: project.id.0,
         slug: project.slug.clone(),

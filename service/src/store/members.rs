@@ -7,6 +7,7 @@ use crate::Error;
 use governance::CodeHost;
 use governance::Timestamp;
 use governance::ids::{LoginId, MemberId, OrgRoleId, OrganizationId, TeamId};
+use governance::names::sort_key;
 use governance::people::Member;
 use governance::wire::accounts::{Membership, OrganizationRef};
 use sea_orm::sea_query::Expr;
@@ -130,7 +131,7 @@ pub async fn memberships(tx: &Tx, login: LoginId) -> Result<Vec<Membership>, Err
         Membership { organization, member: MemberId(member), name }
     };
     let mut memberships: Vec<_> = rows.into_iter().map(membership).collect();
-    memberships.sort_by_cached_key(|held| (held.organization.name.to_lowercase(), held.organization.id));
+    memberships.sort_by_cached_key(|held| (sort_key(&held.organization.name), held.organization.id));
     Ok(memberships)
 }
 

@@ -4,6 +4,7 @@ use super::entities::{members, service_accounts, tokens};
 use super::{Tx, json};
 use crate::Error;
 use governance::ids::{MemberId, OrganizationId, TeamId};
+use governance::names::sort_key;
 use governance::people::ServiceAccount;
 use governance::wire::directory::TokenScope;
 use governance::{Permission, Timestamp};
@@ -81,7 +82,7 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Account>,
     let rows = of(organization).all(&**tx).await?;
     let found = rows.into_iter().filter_map(|(account, member)| Some((account, member?)));
     let mut accounts = found.map(of_rows).collect::<Result<Vec<_>, _>>()?;
-    accounts.sort_by_cached_key(|account| (account.name.to_lowercase(), account.id));
+    accounts.sort_by_cached_key(|account| (sort_key(&account.name), account.id));
     Ok(accounts)
 }
 

@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use governance::ids::MemberId;
+use governance::names::sort_key;
 use governance::policy::Scope;
 use governance::wire::policies::{BindingView, PolicyView};
 use governance::wire::requests::RequestView;
@@ -104,7 +105,7 @@ fn level(
         Some((binding.clone(), policy.clone()))
     };
     let mut bound: Vec<_> = there.filter_map(with_policy).collect();
-    bound.sort_by_key(|(_, policy)| policy.body.name.to_lowercase());
+    bound.sort_by_key(|(_, policy)| sort_key(&policy.body.name));
     let href = (*scope != found.kind).then(|| resource_path(*scope, id.unwrap_or(caller.organization.0)));
     Level { scope: *scope, name: name.clone(), href, bound }
 }

@@ -13,6 +13,7 @@ use crate::store::{Tx, break_glass, executors, mails, members, notifications, or
 use governance::break_glass::Session;
 use governance::event::NotificationKind;
 use governance::ids::{MemberId, OrganizationId, TokenId, WebhookId};
+use governance::names::sort_key;
 use governance::{Directory, PolicySet, Roster, Shared, Timestamp};
 use messages::outgoing::EventFilter;
 use std::collections::{BTreeMap, BTreeSet};
@@ -62,7 +63,7 @@ pub(in crate::store) fn opt_outs(rows: impl Iterator<Item = (Uuid, String)>) -> 
 /// Only internal ones.
 pub async fn read(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
     let roster = reading::roster(tx, organization).await?;
-    let by_name: BTreeSet<_> = roster.members().map(|member| (member.name.to_lowercase(), member.id)).collect();
+    let by_name: BTreeSet<_> = roster.members().map(|member| (sort_key(&member.name), member.id)).collect();
     Ok(CachedFacts {
         roster,
         by_name: by_name.into_iter().map(|(_, id)| id).collect(),

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use governance::action::{Actions, Definition, Risk};
+use governance::names::sort_key;
 use governance::policy::presets::ways_out;
 use governance::policy::production::production_names;
 use governance::policy::protects::every_action_but;
@@ -67,7 +68,7 @@ impl Options {
                 value: member.id.to_string(),
             })
             .collect();
-        addresses.sort_by_cached_key(|member| member.label.to_lowercase());
+        addresses.sort_by_cached_key(|member| sort_key(&member.label));
         Self {
             members: by_name(roster.members().map(member)),
             addresses,
@@ -85,7 +86,7 @@ impl Options {
 
 fn by_name(choices: impl Iterator<Item = Choice>) -> Vec<Choice> {
     let mut choices: Vec<_> = choices.collect();
-    choices.sort_by_cached_key(|choice| choice.label.to_lowercase());
+    choices.sort_by_cached_key(|choice| sort_key(&choice.label));
     choices
 }
 

@@ -13,6 +13,7 @@ mod rule;
 mod typed;
 
 use governance::ids::TemplateId;
+use governance::names::sort_key;
 use governance::policy::PolicyBody;
 use governance::preview::Draft;
 use governance::wire::comparisons::ComparisonView;
@@ -183,7 +184,7 @@ fn suggested(options: &Options) -> impl IntoView + use<> {
         |text: &String, value: &String| Suggestion { text: text.clone(), value: value.clone(), label: String::new() };
     let names = |choices: &[Choice]| choices.iter().map(|choice| named(&choice.label, &choice.value)).collect();
     let mut environments: Vec<_> = options.environments.iter().map(|name| named(name, name)).collect();
-    environments.sort_by_cached_key(|environment| environment.text.to_lowercase());
+    environments.sort_by_cached_key(|environment| sort_key(&environment.text));
     view! {
         <Suggested kind=Kind::Members known=options.addresses.clone() />
         <Suggested kind=Kind::Teams known=names(&options.teams) />

@@ -130,6 +130,7 @@ export async function signIn(page: Page, login: { email: string; password: strin
 const SENT_BY_SCRIPTS = [
   "requests/foresee",
   "policies/studio",
+  "policies/draw",
   "policies/compare",
   "policies/replay",
   "actions/headline",

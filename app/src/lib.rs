@@ -2,7 +2,8 @@
 //!
 //! Every page is a complete document and works without JavaScript. Small parts react through custom elements in `public/`,
 //! which only pages that have them load. `npm run types` in `end2end` checks their types. An island loads the wasm, so
-//! only the preview of the policy editor is one: it runs the rules in the browser.
+//! only the preview of the policy editor is one: it runs the rules in the browser. The server draws that preview until
+//! the wasm is there.
 //!
 //! Two builds of one crate. `ssr` is linked into the server and holds everything. `islands` is the
 //! wasm, which holds the islands, the server functions they call, and nothing of the pages.

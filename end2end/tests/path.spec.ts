@@ -32,3 +32,13 @@ test("pages, forms, islands and news work below a path", { tag: "@also-without-s
   await expect(bo).toHaveURL(`${server.url}/sign/approval-policies`);
   expect(outside).toEqual([]);
 });
+
+test("the server draws the editor's preview below a path", async ({ server, owner }) => {
+  await server.crash();
+  // The wasm never arrives.
+  await owner.route("**/*.wasm", () => {});
+  await owner.goto("/sign/approval-policies/new", { waitUntil: "domcontentloaded" });
+  await Promise.all([owner.waitForResponse(`${server.url}/sign/forms/policies/draw`), field(owner, "Approvals").fill("2")]);
+  await expect(owner.locator(".sentence").filter({ visible: true })).toContainText("2 approvals");
+  await expect(owner.getByRole("button", { name: "Preview" })).toHaveAttribute("formaction", "/sign/forms/policies/preview");
+});

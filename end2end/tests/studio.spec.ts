@@ -7,6 +7,35 @@ import { ask, card, choices, expectError, expectNotice, field, unfold as unfoldC
 
 const aside = (page: Page) => page.getByRole("complementary", { name: "Preview" });
 const picker = (page: Page, legend: string) => choices(page, legend).getByRole("combobox");
+/** The sentence that the reader sees. A hidden island has one, too. */
+const sentence = (page: Page) => aside(page).locator(".sentence").filter({ visible: true });
+const previewButton = (page: Page) => page.getByRole("button", { name: "Preview" });
+/** The island, once it has taken over from the server. */
+const drawn = (page: Page) => page.locator("[data-drawn]");
+
+const WASM = "**/*.wasm";
+const DRAW = "**/forms/policies/draw";
+const OUTDATED = "This preview shows your last valid changes.";
+
+/** Holds requests back until the returned function is called. */
+async function hold(page: Page, url: string, options?: { times: number }) {
+  let release = () => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(url, (route) => released.then(() => route.continue()), options);
+  return release;
+}
+
+/** Types a number of approvals and holds the server's preview of it back. The returned function waits for that answer. */
+async function typeWithLateAnswer(page: Page, approvals: string) {
+  const release = await hold(page, DRAW, { times: 1 });
+  const [request] = await Promise.all([page.waitForRequest(DRAW), field(page, "Approvals").fill(approvals)]);
+  return async () => {
+    release();
+    await (await request.response())?.finished();
+    // The page has read the answer by the end of another request.
+    await page.evaluate(() => fetch("/healthz").then((answer) => answer.text()));
+  };
+}
 
 test("the preview follows the form", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe, hydrated }) => {
   await api(rest);
@@ -22,6 +51,7 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
     "Every action in production except starting break-glass and changing policies needs 1 approval, at any time; the requester can't approve.",
   );
   await expect(aside(owner).getByRole("link", { name: "Name" })).toHaveAttribute("href", "#name");
+  if (hydrated) await expect(drawn(owner)).toBeAttached();
   const posts: string[] = [];
   owner.on("request", (request) => posts.push(new URL(request.url()).pathname));
 
@@ -84,20 +114,12 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
 test("nothing that is typed or clicked before the wasm arrives is lost", async ({ rest, owner, islands }) => {
   await api(rest);
   await groups(rest);
-  let release = () => {};
-  const released = new Promise<void>((resolve) => (release = resolve));
-  await owner.route("**/*.wasm", (route) => released.then(() => route.continue()));
+  const release = await hold(owner, WASM);
   const sre = choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ });
 
   await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
   await field(owner, "Name").fill("Early");
   await bindLater(owner, /^Environment/);
-  // Until the wasm is there, the server draws the preview.
-  await field(owner, "Approvals").fill("2");
-  await owner.getByRole("button", { name: "Preview" }).click();
-  await expect(aside(owner)).toContainText("2 approvals");
-  await owner.waitForLoadState("domcontentloaded");
-
   await field(owner, "Approvals").fill("3");
   await sre.check();
   await unfold(owner, "Environments, labels, days and hours");
@@ -108,12 +130,102 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
 
   release();
   await islands(owner);
+  await expect(drawn(owner)).toBeVisible();
   await expect(aside(owner)).toContainText(/production.* 3 approvals, including 1 from SRE/);
   await owner.keyboard.type("tence");
   await expect(field(owner, "Description")).toHaveValue("Half a sentence");
   await expect(field(owner, "Name")).toHaveValue("Early");
   await expect(sre).toBeChecked();
   await expect(choices(owner, "Environments").getByRole("checkbox", { name: "production" })).toBeChecked();
+});
+
+test("the server draws the preview until the island takes over", async ({ owner, axe }) => {
+  await owner.clock.install();
+  const releaseWasm = await hold(owner, WASM);
+  const releaseScript = await hold(owner, "**/server-preview.js*");
+  const approvals = field(owner, "Approvals");
+  await owner.goto("/approval-policies/new", { waitUntil: "commit" });
+  await approvals.fill("2");
+  releaseScript();
+  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(approvals).toBeFocused();
+  await axe(owner);
+
+  const overtaken = await typeWithLateAnswer(owner, "3");
+  await approvals.fill("4");
+  await expect(sentence(owner)).toContainText("4 approvals");
+  await overtaken();
+  await expect(sentence(owner)).toContainText("4 approvals");
+
+  // The wasm arrives in the middle of a request.
+  const late = await typeWithLateAnswer(owner, "5");
+  releaseWasm();
+  await expect(drawn(owner)).toBeVisible();
+  await expect(sentence(owner)).toContainText("5 approvals");
+  await expect(approvals).toBeFocused();
+  await expect(previewButton(owner)).toBeHidden();
+
+  const posts: string[] = [];
+  owner.on("request", (request) => posts.push(new URL(request.url()).pathname));
+  await approvals.fill("6");
+  await expect(sentence(owner)).toContainText("6 approvals");
+  await owner.clock.fastForward(1000);
+  await late();
+  await expect(aside(owner).locator(".sentence")).toHaveText([/6 approvals/]);
+  expect(posts).not.toContain("/forms/policies/draw");
+});
+
+test("a half-typed form keeps its last preview, also when the wasm arrives", async ({ owner, islands }) => {
+  const release = await hold(owner, WASM);
+  const outdated = aside(owner).getByText(OUTDATED).filter({ visible: true });
+  await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
+  await field(owner, "Approvals").fill("2");
+  await expect(sentence(owner)).toContainText("2 approvals");
+  await unfold(owner, "Environments, labels, days and hours");
+  await field(owner, "From hour").fill("9");
+  await expect(outdated).toBeVisible();
+  await expect(aside(owner).getByRole("link", { name: "To hour" })).toBeVisible();
+  await expect(sentence(owner)).toContainText("2 approvals");
+
+  release();
+  await islands(owner);
+  await expect(owner.locator("leptos-island").getByText(OUTDATED)).toBeAttached();
+  await expect(sentence(owner)).toContainText("2 approvals");
+
+  await field(owner, "To hour").fill("17");
+  await expect(drawn(owner)).toBeVisible();
+  await expect(sentence(owner)).toContainText(/2 approvals.*09:00–17:00/);
+  await expect(outdated).toBeHidden();
+});
+
+test("without the wasm the preview follows the form, and its button works when requests fail", async ({ rest, owner }) => {
+  await api(rest);
+  const { policy } = await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+  await owner.route(WASM, (route) => route.abort());
+  // Leptos doesn't catch that failure. Other errors still fail the test.
+  await owner.addInitScript(() =>
+    addEventListener("unhandledrejection", (event) => /Failed to fetch/.test(String(event.reason)) && event.preventDefault()),
+  );
+  await owner.goto(`/approval-policies/${policy}/edit`);
+  await field(owner, "Approvals").fill("2");
+  await previewButton(owner).focus();
+  await expect(sentence(owner)).toContainText("2 approvals");
+  await expect(previewButton(owner)).toBeFocused();
+
+  await owner.route(DRAW, (route) => route.abort());
+  await Promise.all([owner.waitForEvent("requestfailed", (request) => request.url().endsWith("/draw")), field(owner, "Approvals").fill("3")]);
+  await expect(sentence(owner)).toContainText("2 approvals");
+  await previewButton(owner).click();
+  await expect(aside(owner)).toContainText("Nothing is saved yet.");
+  await expect(sentence(owner)).toContainText("3 approvals");
+
+  await owner.unroute(DRAW);
+  await owner.context().clearCookies();
+  const [refused] = await Promise.all([owner.waitForResponse(DRAW), field(owner, "Approvals").fill("4")]);
+  expect(refused.status()).toBe(401);
+  await expect(sentence(owner)).toContainText("3 approvals");
+  await previewButton(owner).click();
+  await expect(owner).toHaveURL(/\/login/);
 });
 
 test("the list of policies prefetches the editor, but not for readers or browsers that save data", async ({ owner, join, visit }) => {

@@ -21,7 +21,7 @@ use crate::server_functions::policies::studio::LoadStudio;
 pub(super) fn fetch() -> RwSignal<Option<Arc<Known>>> {
     let known = RwSignal::new(None);
     spawn_local(async move {
-        // Without them the preview stays as the server drew it, and its button goes on working.
+        // Without them the server goes on drawing the preview, and its button keeps working.
         if let Some(facts) = load().await {
             known.set(Some(Arc::new(Known::of(facts))));
         }

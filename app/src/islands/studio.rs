@@ -24,6 +24,9 @@ const PAUSE: Duration = Duration::from_millis(120);
 
 /// Shows what the policy in the form would do, and what is wrong beside its fields, anew whenever one changes; nothing is
 /// asked of the server but the facts, once. Without script a button posts the form, and the server draws the same.
+///
+/// `data-drawn` appears with the first preview that the island draws itself. Until then `public/server-preview.js` gets
+/// previews from the server. So a form that is half typed when the wasm arrives keeps its last preview.
 #[island]
 pub fn Studio(
     /// The id of the form.
@@ -34,6 +37,7 @@ pub fn Studio(
     let hydrated = hydrated();
     let draft = RwSignal::new(first);
     let stale = RwSignal::new(false);
+    let drawn = RwSignal::new(false);
     let id = form.clone();
     Effect::new(move |_| {
         let marks = draft.with_untracked(|draft| StoredValue::new(Marks::new(&id, &draft.problems)));
@@ -44,13 +48,17 @@ pub fn Studio(
                 let Some(known) = known.get_untracked() else { return };
                 let Some(form) = fields(&id) else { return };
                 let next = known.draft(form);
-                stale.set(next.preview.is_none() && draft.with_untracked(|draft| draft.preview.is_some()));
+                let readable = next.preview.is_some();
+                stale.set(!readable && draft.with_untracked(|draft| draft.preview.is_some()));
                 marks.with_value(|marks| marks.show(&next.problems));
                 draft.update(|draft| {
                     draft.problems = next.problems;
                     // What cannot be read for a moment, while it is typed, takes nothing away.
                     draft.preview = next.preview.or_else(|| draft.preview.take());
                 });
+                if readable {
+                    drawn.set(true);
+                }
             }
         };
         let typed = ArcTrigger::new();
@@ -85,18 +93,24 @@ pub fn Studio(
             leaving.remove();
         });
     });
-    let button = view! {
-        <div hidden=move || hydrated().is_some()>
-            <Button form=form size=Size::Small icon=Glyph::Eye attr:formaction={form::action::<PreviewPolicy>()}>{t!(editor.preview)}</Button>
-        </div>
-    }
-    .into_any();
+    let button = preview_button(form, drawn.into());
+    let drawn = move || drawn.get().then_some("true");
     view! {
-        <div class="stack" data-hydrated=hydrated>
+        <div class="stack" data-hydrated=hydrated data-drawn=drawn>
             <StudioView draft stale button />
             <div hidden><FieldError id=SAMPLE.to_owned() error=String::new().into() /></div>
         </div>
     }
+}
+
+/// The button that posts the form with this id. The page comes back with the preview.
+pub(crate) fn preview_button(form: String, hidden: Signal<bool>) -> AnyView {
+    view! {
+        <div hidden=move || hidden.get()>
+            <Button form=form size=Size::Small icon=Glyph::Eye attr:formaction={form::action::<PreviewPolicy>()}>{t!(editor.preview)}</Button>
+        </div>
+    }
+    .into_any()
 }
 
 /// What the form says now.

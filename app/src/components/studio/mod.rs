@@ -1,4 +1,4 @@
-//! The preview of a policy beside its editor: rendered by the server, and again in the browser whenever a field changes.
+//! The preview of a policy beside its editor: rendered with the page, and again whenever a field changes.
 
 mod labels;
 mod next;

@@ -20,7 +20,7 @@ pub fn StudioView(
     /// The preview is of an earlier state of the form, which could be read.
     #[prop(into, optional)]
     stale: Signal<bool>,
-    /// The button that asks for it where there is no script.
+    /// The button that posts the form to get the preview.
     #[prop(optional)]
     button: Option<AnyView>,
 ) -> impl IntoView {
@@ -57,8 +57,10 @@ pub fn StudioView(
                 <div aria-live="polite">
                     {move || satisfiable.get().map(|(infeasible, in_vain, for_all, smallest)| view! { <Satisfiable infeasible in_vain for_all smallest /> })}
                 </div>
-                {move || view! { <Problems problems=problems.get() /> }}
-                {note}
+                <div class="preview-remarks">
+                    {move || view! { <Problems problems=problems.get() /> }}
+                    {note}
+                </div>
             </div>
         </Card>
         <Card title=t!(preview.when_title)>

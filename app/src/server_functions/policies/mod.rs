@@ -7,6 +7,8 @@ pub mod archive;
 pub mod compare;
 #[cfg(feature = "ssr")]
 pub mod create;
+#[cfg(feature = "ssr")]
+pub mod draw;
 pub mod form;
 pub mod preview;
 pub mod protected;

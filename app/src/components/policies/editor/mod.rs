@@ -7,6 +7,7 @@ mod comparison;
 mod conditions;
 mod picked;
 mod picker;
+mod preview;
 mod reminders;
 mod replay;
 mod rule;
@@ -23,6 +24,7 @@ use words::view;
 use self::comparison::Comparison;
 use self::conditions::{ConditionsCard, Used};
 use self::picker::{Kind, Suggested};
+use self::preview::LivePreview;
 use self::replay::ReplayDraft;
 use self::rule::RuleCard;
 use self::typed::Typed;
@@ -31,13 +33,13 @@ use super::binding_changes::Reason;
 use crate::Refused;
 use crate::components::studio::{LABELS, in_labels};
 use crate::form::{Filled, Once};
-use crate::islands::studio::Studio;
 use crate::kit::{Button, Card, Choice, Disclosure, ErrorSummary, Form, LinkButton, Variant};
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PREVIEWED;
 
 pub use self::choices::Options;
 pub use self::picker::Suggestion;
+pub use self::preview::PreviewAnswer;
 pub use self::replay::ReplayAnswer;
 
 /// The id of the form, for the preview's button beside it.
@@ -162,7 +164,7 @@ pub fn Editor(
             <aside id="preview" aria-label=t!(preview.label) class=if previewed { "stack max-lg:order-first" } else { "stack" }>
                 {note}
                 <Comparison form=FORM first=comparison />
-                <Studio form=FORM.to_owned() first=draft />
+                <LivePreview first=draft />
                 <ReplayDraft form=FORM first=replay />
             </aside>
         </div>

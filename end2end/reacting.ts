@@ -12,18 +12,31 @@ const ADMIN = { email: "marcus@northwind.example", password: "northwind-demo" };
 /** Islands without their wasm, and custom elements without their script, as in fixtures.ts. */
 const ASLEEP = 'leptos-island:not(:has([data-hydrated="true"])), :not(:defined, leptos-island, leptos-children)';
 
+/**
+ * When the clock stops.
+ * - `awake`: all islands and custom elements react.
+ * - `listening`: the policy editor follows its form, with the server's help if the wasm isn't there yet.
+ * - `edited`: the preview shows an edit that was made as soon as the editor was listening.
+ */
+type Until = "awake" | "listening" | "edited";
+
 /** A page to measure: the page that links to it, and a selector for the link. */
 interface Target {
   name: string;
   from: string;
   link: string;
+  until: Until;
 }
 
+const EDITOR = { from: "/approval-policies", link: 'a[href="/approval-policies/new"]' };
+
 const TARGETS: Target[] = [
-  { name: "inbox", from: "/", link: 'a[href="/approvals"]' },
-  { name: "request", from: "/approvals", link: 'main a[href^="/approvals/"]' },
-  { name: "new request", from: "/approvals", link: 'a[href="/requests/new"]' },
-  { name: "new policy", from: "/approval-policies", link: 'a[href="/approval-policies/new"]' },
+  { name: "inbox", from: "/", link: 'a[href="/approvals"]', until: "awake" },
+  { name: "request", from: "/approvals", link: 'main a[href^="/approvals/"]', until: "awake" },
+  { name: "new request", from: "/approvals", link: 'a[href="/requests/new"]', until: "awake" },
+  { name: "new policy: takes edits", ...EDITOR, until: "listening" },
+  { name: "new policy: shows an edit", ...EDITOR, until: "edited" },
+  { name: "new policy: wasm runs", ...EDITOR, until: "awake" },
 ];
 
 declare global {
@@ -33,25 +46,39 @@ declare global {
   }
 }
 
-/** Runs in each page before its own scripts. Waits for the first frame of the whole page in which nothing is asleep. */
-function startClock(asleep: string) {
+/** Runs in each page before its own scripts. Waits for the first frame of the whole page in which `until` holds. */
+function startClock({ asleep, until }: { asleep: string; until: Until }) {
+  const showsEdit = (sentence: Element) => sentence.textContent.includes("7 approvals") && sentence.checkVisibility();
+  const holds = {
+    awake: () => !document.querySelector(asleep),
+    listening: () => document.querySelector("server-preview:defined") !== null,
+    edited: () => [...document.querySelectorAll("#preview .sentence")].some(showsEdit),
+  }[until];
+  const edit = () => {
+    const approvals = document.querySelector<HTMLInputElement>('[name="quorum.minApprovals"]');
+    if (!approvals) return;
+    approvals.value = "7";
+    approvals.dispatchEvent(new Event("input", { bubbles: true }));
+  };
   window.reacting = new Promise((resolve) => {
     // No polling: Leptos waits for an idle moment, and polling would delay that.
     const check = () => {
-      if (!document.querySelector(asleep)) requestAnimationFrame(() => resolve(performance.now()));
+      if (holds()) requestAnimationFrame(() => resolve(performance.now()));
     };
     document.addEventListener("DOMContentLoaded", () => {
       // The scripts of custom elements have run by now.
-      new MutationObserver(check).observe(document, { subtree: true, attributeFilter: ["data-hydrated"] });
+      const content = until === "edited" && { childList: true, characterData: true };
+      new MutationObserver(check).observe(document, { subtree: true, attributeFilter: ["data-hydrated", "hidden"], ...content });
+      if (until === "edited") requestAnimationFrame(edit);
       check();
     });
   });
 }
 
 /** A page with an empty cache and no cookies, on the slow connection. `time` measures a navigation on the slow CPU. */
-async function newPage(browser: Browser, baseURL: string) {
+async function newPage(browser: Browser, baseURL: string, until: Until) {
   const page = await browser.newPage({ baseURL });
-  await page.addInitScript(startClock, ASLEEP);
+  await page.addInitScript(startClock, { asleep: ASLEEP, until });
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Network.enable");
   await devtools.send("Network.emulateNetworkConditions", NETWORK);
@@ -76,7 +103,7 @@ async function logIn(page: Page) {
 
 /** One run for both columns, each in a browser profile of its own. */
 async function measure(browser: Browser, url: string, target: Target) {
-  const user = await newPage(browser, url);
+  const user = await newPage(browser, url, target.until);
   await logIn(user.page);
   await user.page.goto(target.from);
   await user.page.waitForTimeout(READING_MS);
@@ -86,7 +113,7 @@ async function measure(browser: Browser, url: string, target: Target) {
   const cookies = await user.page.context().cookies();
   await user.page.close();
 
-  const fresh = await newPage(browser, url);
+  const fresh = await newPage(browser, url, target.until);
   await fresh.page.context().addCookies(cookies);
   const emptyCache = await fresh.time(address, () => fresh.page.goto(address, { waitUntil: "commit" }));
   await fresh.page.close();
@@ -99,7 +126,7 @@ function median(times: number[]) {
 }
 
 function printRow(name: string, emptyCache: string, byLink: string) {
-  console.log(`| ${name.padEnd(11)} | ${emptyCache.padStart(11)} | ${byLink.padStart(9)} |`);
+  console.log(`| ${name.padEnd(25)} | ${emptyCache.padStart(11)} | ${byLink.padStart(9)} |`);
 }
 
 async function run(browser: Browser, url: string) {
@@ -113,9 +140,10 @@ Reacting: milliseconds from the start of a navigation until all islands and cust
 ${(NETWORK.downloadThroughput * 8) / 1e6} Mbps, with ${NETWORK.latency} ms of latency and a ${CPU_SLOWDOWN} times slower CPU.
 Empty cache: logged in, but the browser has none of the site's files.
 By a link: starts with an empty cache, logs in, reads the page that links there for ${READING_MS / 1000} seconds, and clicks. Counts from the click.
+The policy editor takes edits before its wasm runs. "Shows an edit" ends when the preview shows one that was made at that first moment.
 `);
   printRow("page", "empty cache", "by a link");
-  console.log("|-------------|------------:|----------:|");
+  console.log("|---------------------------|------------:|----------:|");
   for (const { target, runs } of results) {
     printRow(target.name, median(runs.map(({ emptyCache }) => emptyCache)), median(runs.map(({ byLink }) => byLink)));
   }

@@ -33,9 +33,13 @@ pub(in crate::store) async fn follow(
     }
     let before = before.map(|before| before.request.state.name());
     let approved = outcome.events().iter().any(|event| matches!(event.happening, Happening::RequestApproved { .. }));
+    if approved && let State::Approved { at, .. } = &request.state {
+        return Ok(begin(tx, organization, request, *at, facts).await? || had);
+    }
+    if !had {
+        return Ok(false);
+    }
     match &request.state {
-        State::Approved { at, .. } if approved => return Ok(begin(tx, organization, request, *at, facts).await? || had),
-        _ if !had => {}
         State::Succeeded { at, detail, .. } => {
             end(tx, request.id, ExecutionState::Succeeded, *at, detail, None).await?
         }
@@ -46,7 +50,7 @@ pub(in crate::store) async fn follow(
         _ if before == Some(StateName::Approved) => withdraw(tx, request.id).await?,
         _ => {}
     }
-    Ok(had)
+    Ok(true)
 }
 
 /// Gives the request to the executor in charge; false if there is none.

@@ -6,6 +6,7 @@ use sea_orm::{ConnectionTrait, Statement};
 use service::store::{Store, Tx};
 use std::pin::pin;
 use std::task::Poll;
+use std::time::Duration;
 
 async fn note(tx: &Tx, number: i64) {
     tx.execute_unprepared(&format!("INSERT INTO notes VALUES ({number})")).await.unwrap();
@@ -89,4 +90,31 @@ async fn pages_that_take_long_leave_connections_to_others() {
         drop(page.store.read().await.unwrap());
     }
     world.system.store.read().await.unwrap();
+}
+
+#[tokio::test]
+async fn connections_of_a_busy_moment_are_closed_and_those_in_use_are_not() {
+    let database = Database::empty().await;
+    let store = Store::connect(&database.url).await.unwrap();
+    if store.sqlite_connections().is_none() {
+        return store.close_spare_connections().await.unwrap();
+    }
+    with_notes(&store).await;
+    let mut busy = Vec::new();
+    for _ in 0..16 {
+        busy.push(store.read().await.unwrap());
+    }
+    store.close_spare_connections().await.unwrap();
+    assert_eq!(store.sqlite_connections(), Some(16));
+    busy.truncate(1);
+    // Connections go back to the pool in tasks of their own.
+    for _ in 0..1_000 {
+        store.close_spare_connections().await.unwrap();
+        if store.sqlite_connections() <= Some(5) {
+            break;
+        }
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    assert_eq!(store.sqlite_connections(), Some(5), "four that are idle, and one in use");
+    assert_eq!(notes(&busy[0]).await, 0);
 }

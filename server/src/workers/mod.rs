@@ -32,6 +32,8 @@ const RETENTION: Duration = Duration::from_secs(60 * 60);
 const ERASURE: Duration = Duration::from_secs(60);
 /// How often expired sessions are removed.
 const SESSIONS: Duration = Duration::from_secs(60 * 60);
+/// How often connections that a busy moment opened are closed.
+const CONNECTIONS: Duration = Duration::from_secs(10);
 
 /// How long to wait before other processes are listened to again after a failure.
 const RELAY_AGAIN: Duration = Duration::from_secs(2);
@@ -58,6 +60,8 @@ pub fn start(
     workers.spawn(every(SESSIONS, system.clone(), closing.clone(), "sessions", expired));
     let erased = |system: System| async move { erasure::run(&system).await };
     workers.spawn(every(ERASURE, system.clone(), closing.clone(), "erasure", erased));
+    let spare = |system: System| async move { system.store.close_spare_connections().await };
+    workers.spawn(every(CONNECTIONS, system.clone(), closing.clone(), "connections", spare));
     let outdated = move |system: System| {
         let exports = exports.clone();
         async move { retention::run(&system, exports.as_deref()).await }

@@ -207,6 +207,28 @@ impl Store {
         self.statements.load(Ordering::Relaxed)
     }
 
+    /// How many connections to SQLite are open. `None` on PostgreSQL.
+    pub fn sqlite_connections(&self) -> Option<u32> {
+        self.is_sqlite().then(|| self.database.get_sqlite_connection_pool().size())
+    }
+
+    /// Closes idle connections to SQLite but for a few. Each is a thread with some 4 MB. The pool uses them in turn, so by itself
+    /// it keeps all that a busy moment opened.
+    ///
+    /// # Errors
+    /// A connection cannot be closed in good order.
+    pub async fn close_spare_connections(&self) -> Result<(), Error> {
+        if !self.is_sqlite() {
+            return Ok(());
+        }
+        let pool = self.database.get_sqlite_connection_pool();
+        for _ in IDLE..pool.num_idle() {
+            let Some(connection) = pool.try_acquire() else { break };
+            connection.close().await.map_err(Error::internal)?;
+        }
+        Ok(())
+    }
+
     /// Closes every connection.
     ///
     /// # Errors
@@ -223,6 +245,9 @@ impl Store {
 /// How many connections there are, and how many of them pages may keep while they wait for something else.
 const CONNECTIONS: u32 = 16;
 const PLACES: usize = 8;
+
+/// How many idle connections to SQLite stay open.
+const IDLE: usize = 4;
 
 /// How long a call waits for a connection. SQLite is always there, so it only waits for its turn; a PostgreSQL that is away
 /// is told to the caller before they give up.

@@ -19,8 +19,8 @@ pub fn key(name: &str) -> String {
     composed(&lower(&upper(&composed(&name))).replace("i\u{307}", "i"))
 }
 
-/// The form in which a search looks for a part of a text: a [`key`] with one Greek sigma. Its letter for the end of a word
-/// would keep the start of a word from being found.
+/// The form in which a search looks for a part of a text: a [`key`] in which the final sigma (ς) is σ, so that the
+/// start of a Greek word is found.
 pub fn search_key(text: &str) -> String {
     let key = key(text);
     if key.is_ascii() { key } else { key.replace('ς', "σ") }

@@ -208,6 +208,38 @@ async fn a_rare_text_finds_what_the_database_would_on_every_page() {
 }
 
 #[tokio::test]
+async fn a_rare_text_is_looked_up_in_memory_which_follows_the_database() {
+    let (world, cast, _) = busy().await;
+    let store = &world.system.store;
+    let change = async |statements: &[&str]| {
+        let tx = store.write().await.unwrap();
+        for statement in statements {
+            tx.execute_unprepared(statement).await.unwrap();
+        }
+        tx.commit().await.unwrap();
+    };
+    let found = async |tx: &Tx| {
+        let criteria = Criteria { text: Some(Text { part: "rare".into(), ..Text::default() }), ..Criteria::default() };
+        let part = Part { order: Order::Oldest, after: None, limit: 51 };
+        let found = search::find(tx, cast.organization, &criteria, &part, noon()).await.unwrap();
+        found.into_iter().map(|request| request.number).collect::<Vec<_>>()
+    };
+    let rare = |number| format!("UPDATE requests SET reason = 'Rare' WHERE number = {number}");
+    change(&[&rare(10_999), "UPDATE organizations SET request_sequence = 10999"]).await;
+    assert_eq!(found(&store.read().await.unwrap()).await, [10_999]);
+
+    // Only an erasure changes a reason. Without one, memory keeps the old text of 5,000, so the database isn't asked.
+    change(&[&rare(5_000)]).await;
+    let before_erasure = store.read().await.unwrap();
+    assert_eq!(found(&before_erasure).await, [10_999]);
+
+    change(&[&rare(6_000), "UPDATE organizations SET erased_people = 1"]).await;
+    assert_eq!(found(&store.read().await.unwrap()).await, [5_000, 6_000, 10_999]);
+    assert_eq!(found(&before_erasure).await, [5_000, 10_999]);
+    assert_eq!(found(&store.read().await.unwrap()).await, [5_000, 6_000, 10_999]);
+}
+
+#[tokio::test]
 async fn a_policy_that_never_applied_is_found_without_the_history() {
     let (world, cast, _) = busy().await;
     let tx = world.system.store.read().await.unwrap();

@@ -218,11 +218,11 @@ impl Store {
     /// # Errors
     /// A connection cannot be closed in good order.
     pub async fn close_spare_connections(&self) -> Result<(), Error> {
-        if !self.is_sqlite() {
+        if !self.is_sqlite() || self.in_memory {
             return Ok(());
         }
         let pool = self.database.get_sqlite_connection_pool();
-        for _ in IDLE..pool.num_idle() {
+        for _ in IDLE..pool.num_idle().min(CONNECTIONS as usize) {
             let Some(connection) = pool.try_acquire() else { break };
             connection.close().await.map_err(Error::internal)?;
         }

@@ -1,4 +1,5 @@
-//! What requests are found by while someone types: their actions, targets and reasons, in memory.
+//! What requests are found by: their actions, targets and reasons, in memory. The search looks only here. Lists ask here
+//! which requests can have a text, so none that the database would find may be missing.
 //!
 //! None of these ever changes in a request, and an organization counts its requests. So a reader reads only the requests
 //! behind those that are known, along an index, and all others are looked through in memory, equally fast on
@@ -12,6 +13,7 @@ use super::{Tx, kept};
 use crate::Error;
 use governance::action::Actions;
 use governance::ids::{OrganizationId, RequestId};
+use governance::letters::composed;
 use governance::names;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use std::collections::VecDeque;
@@ -30,8 +32,8 @@ const BLOCK: usize = 128;
 /// How much of a reason counts, in characters.
 const REASON_MOST: usize = 300;
 
-/// How many requests of all organizations together are kept: some 20 MB, and 80 with long reasons.
-const REQUESTS: usize = 200_000;
+/// How many requests of all organizations together are kept: some 25 MB, and 100 with long reasons.
+const REQUESTS: usize = 250_000;
 
 /// The words that someone looks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -85,16 +87,16 @@ struct Block {
     /// As [`names::search_key`] gives them, each on a line.
     keys: String,
     texts: Vec<Text>,
-    /// Whether any of them is shortened.
-    has_shortened: bool,
+    /// Whether any of them is inexact.
+    has_inexact: bool,
 }
 
 #[derive(Debug)]
 struct Text {
     number: i64,
     id: Uuid,
-    /// Whether the end of its reason is left out.
-    is_shortened: bool,
+    /// Whether the database can find something that its key lacks: the end of a long reason, or a letter before its accent.
+    is_inexact: bool,
 }
 
 /// The requests whose action, target or reason can have a text.
@@ -142,7 +144,7 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
     let newest = snapshot.row.request_sequence;
     let kept = tx.texts()?.of(organization);
     let erased = snapshot.row.erased_people;
-    if lock(&kept).erased < erased {
+    if lock(&kept).erased != erased {
         *lock(&kept) = Texts { erased, ..Texts::default() };
     }
     let last = lock(&kept).search(newest, |_, _| true).next().map(|text| (text.number, text.id));
@@ -155,6 +157,10 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
     loop {
         let known = {
             let texts = lock(&kept);
+            if texts.erased != erased {
+                // Another reader sees more erasures or fewer, and has started again. Both can't have their way.
+                return Ok(work(&Texts::default(), newest));
+            }
             if texts.newest >= newest {
                 return Ok(work(&texts, newest));
             }
@@ -162,6 +168,9 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
         };
         let rows: Vec<Row> = select(organization, known).into_tuple().all(&**tx).await?;
         let mut texts = lock(&kept);
+        if texts.erased != erased {
+            continue;
+        }
         if rows.is_empty() {
             return Ok(work(&texts, newest));
         }
@@ -183,8 +192,9 @@ impl Texts {
             let action = action.parse().map_or_else(|_| action.into(), |action| actions.name(action));
             let start: String = reason.chars().take(REASON_MOST).collect();
             let mut block = self.blocks.pop_back_if(|block| block.texts.len() < BLOCK).unwrap_or_default();
-            let text = Text { number, id, is_shortened: start.len() < reason.len() };
-            block.push(text, &names::search_key(&format!("{action} {target} {start}")));
+            let words = format!("{action} {target} {start}");
+            let is_inexact = start.len() < reason.len() || composed(&words) != words;
+            block.push(Text { number, id, is_inexact }, &names::search_key(&words));
             self.blocks.push_back(block);
             self.newest = number;
         }
@@ -193,16 +203,16 @@ impl Texts {
     }
 
     /// The texts that fit, the newest first, from the number `newest` down: others may have read requests that a transaction
-    /// doesn't see yet. `fits` gets a key and whether it's shortened. It gets each whole block first, in the same way.
+    /// doesn't see yet. `fits` gets a key and whether it's inexact. It gets each whole block first, in the same way.
     fn search(&self, newest: i64, fits: impl Fn(&str, bool) -> bool + Copy) -> impl Iterator<Item = &Text> {
-        let blocks = self.blocks.iter().rev().filter(move |block| fits(&block.keys, block.has_shortened));
+        let blocks = self.blocks.iter().rev().filter(move |block| fits(&block.keys, block.has_inexact));
         let texts = blocks.flat_map(|block| block.texts.iter().rev().zip(block.keys.split_terminator('\n').rev()));
-        texts.filter(move |(text, key)| text.number <= newest && fits(key, text.is_shortened)).map(|(text, _)| text)
+        texts.filter(move |(text, key)| text.number <= newest && fits(key, text.is_inexact)).map(|(text, _)| text)
     }
 
     fn candidates(&self, newest: i64, text: &str, most: usize) -> Option<Candidates> {
         let part = names::search_key(text);
-        let found = self.search(newest, |key, is_shortened| is_shortened || key.contains(&part));
+        let found = self.search(newest, |key, is_inexact| is_inexact || key.contains(&part));
         let ids: Vec<Uuid> = found.take(most + 1).map(|text| text.id).collect();
         let oldest = self.blocks.front().and_then(|block| block.texts.first());
         let unknown_through = oldest.map_or(newest, |oldest| oldest.number - 1).max(self.newest - NEWEST);
@@ -214,7 +224,7 @@ impl Block {
     /// A key has no line break.
     fn push(&mut self, text: Text, key: &str) {
         self.keys.extend([key, "\n"]);
-        self.has_shortened |= text.is_shortened;
+        self.has_inexact |= text.is_inexact;
         self.texts.push(text);
         if self.texts.len() == BLOCK {
             // A copy, because the allocator doesn't take back half of an allocation.
@@ -303,6 +313,20 @@ mod tests {
     fn requests_that_were_skipped_between_two_searches_are_unknown() {
         let texts = texts([row(1, "before"), row(NEWEST + 500, "after")]);
         assert_eq!(texts.candidates(NEWEST + 500, "between", 1).unwrap().unknown_through, 500);
+    }
+
+    #[test]
+    fn each_part_of_a_reason_makes_it_a_candidate() {
+        for reason in ["Fix cafe\u{301} menu", "\u{30ab}\u{3099}イド", "Οδοσήμανση  ΟΔΟΣ", "İzmir\tMaß ﬁx", "한글"]
+        {
+            let texts = texts([row(1, reason)]);
+            let places: Vec<usize> = reason.char_indices().map(|(place, _)| place).chain([reason.len()]).collect();
+            for (index, start) in places.iter().enumerate() {
+                for part in places[index + 1..].iter().map(|end| &reason[*start..*end]) {
+                    assert_eq!(texts.candidates(1, part, 1).unwrap().ids.len(), 1, "{part:?} in {reason:?}");
+                }
+            }
+        }
     }
 
     #[test]

@@ -39,7 +39,7 @@ pub struct Criteria {
     pub requester: Option<MemberId>,
     /// The one with this number.
     pub number: Option<u64>,
-    /// None with a higher number. Only [`select`] asks for it.
+    /// The highest number to include. [`select_few`] ignores it.
     pub through: Option<i64>,
     /// At each of these places: at any of the resources that stand for it. A place without resources
     /// finds nothing.
@@ -261,6 +261,13 @@ async fn of_rare_text(
     let Some(text) = criteria.text.as_ref().filter(|text| text.actions.is_empty() && text.requesters.is_empty()) else {
         return Ok(None);
     };
+    // The database is quick where it has only a few requests to look through.
+    if criteria.requester.is_some()
+        || criteria.number.is_some()
+        || (criteria.states == States::Pending && look(tx, organization, |all| all.iter().nth(RARE).is_none()).await?)
+    {
+        return Ok(None);
+    }
     let Some(Candidates { mut ids, unknown_through }) = texts::candidates(tx, organization, &text.part, RARE).await?
     else {
         return Ok(None);

@@ -4,6 +4,7 @@ mod lockout;
 
 pub use lockout::{Reader, lockout};
 
+use crate::Timestamp;
 use crate::evaluation::Supply;
 use crate::evaluation::feasibility::{in_vain, newly_impossible};
 use crate::ids::{MemberId, RequestId, TemplateId};
@@ -83,6 +84,14 @@ pub struct ReopenedRequest {
     pub subject: String,
     /// What each policy would need again.
     pub needs: Vec<String>,
+}
+
+/// An approved request that would expire with its break-glass session. It needs no confirmation either.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExpiringRequest {
+    pub id: RequestId,
+    /// "#42 release.deploy to api / production".
+    pub subject: String,
 }
 
 impl Impact {
@@ -195,6 +204,13 @@ pub fn reopened(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<Re
         found.push(ReopenedRequest { id: request.id, subject: request.subject(), needs });
     }
     found
+}
+
+/// Those of a break-glass session's requests that expire if it ends now, by [`Request::lose_session`].
+pub fn expiring(requests: Vec<Request>, now: Timestamp) -> Vec<ExpiringRequest> {
+    let approved = requests.into_iter().filter(|request| request.state_at(now) == StateName::Approved);
+    let lost = approved.filter_map(|request| request.lose_session(now));
+    lost.map(|lost| ExpiringRequest { id: lost.request.id, subject: lost.request.subject() }).collect()
 }
 
 /// Which policies no one could satisfy by one roster. Quick for thousands of requests, so it can find the few that

@@ -7,9 +7,10 @@
 
 use crate::store::search::{self, Criteria, Order, States};
 use crate::store::unfinished::look_or_read;
-use crate::store::{Tx, facts};
+use crate::store::{Tx, break_glass, facts};
 use crate::{Caller, Error, System};
-use governance::impact::{Impact, ReopenedRequest, impact, reopened, takes};
+use governance::ids::MemberId;
+use governance::impact::{ExpiringRequest, Impact, ReopenedRequest, expiring, impact, reopened, takes};
 use governance::payload::Digest;
 use governance::people::{Member, OrgRole, Roster};
 use governance::{PolicySet, StateName};
@@ -75,6 +76,29 @@ pub(super) async fn reopened_requests(
     for ids in candidates.chunks(BATCH) {
         let batch = search::find_few(tx, organization, &approved, ids, Order::Oldest, now).await?;
         found.extend(reopened(before, after, &batch));
+    }
+    Ok(found)
+}
+
+/// The approved requests that expire if this member's break-glass session ends, the oldest first.
+pub(super) async fn expiring_requests(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    holder: MemberId,
+) -> Result<Vec<ExpiringRequest>, Error> {
+    let (organization, now) = (caller.organization, system.now());
+    let approved = Criteria { states: States::Only(StateName::Approved), ..Criteria::default() };
+    let mut sessions = break_glass::unended(tx, organization).await?;
+    sessions.retain(|session| session.holder == holder);
+    let mut found = Vec::new();
+    for session in sessions {
+        let bypassed = break_glass::bypassed(tx, organization, session.id, true).await?;
+        let bypassed: Vec<_> = bypassed.into_iter().map(|id| id.0).collect();
+        for ids in bypassed.chunks(BATCH) {
+            let batch = search::find_few(tx, organization, &approved, ids, Order::Oldest, now).await?;
+            found.extend(expiring(batch, now));
+        }
     }
     Ok(found)
 }

@@ -14,7 +14,7 @@ use crate::store::{Tx, erasures, events, facts, members, organizations, scim};
 use crate::{Caller, Error, System, delegations, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, OrgRoleId, TeamId};
-use governance::impact::{Impact, ReopenedRequest};
+use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use governance::payload::Digest;
 use governance::people::{Member, Roster};
 use governance::wire::Page;
@@ -152,6 +152,22 @@ pub async fn reopened_by_deactivation(
     let tx = system.store.read().await?;
     let (before, after) = around_deactivation(&tx, caller, id).await?;
     impact::reopened_requests(&tx, system, caller, &before, &after).await
+}
+
+/// The approved requests that would expire, because deactivating a member ends their break-glass session.
+///
+/// # Errors
+/// [`Error::NotFound`], a missing permission.
+pub async fn expired_by_deactivation(
+    system: &System,
+    caller: &Caller,
+    id: MemberId,
+) -> Result<Vec<ExpiringRequest>, Error> {
+    let tx = system.store.read().await?;
+    tx.authorize(caller, Permission::MembersManage).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    let member = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
+    impact::expiring_requests(&tx, system, caller, member.id).await
 }
 
 /// The rosters before and after a deactivation, for a caller who can deactivate members.

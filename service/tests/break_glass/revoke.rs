@@ -95,6 +95,32 @@ async fn deactivating_its_holder_ends_it_for_good() {
 }
 
 #[tokio::test]
+async fn requests_that_expire_with_a_deactivation_are_named_before_it() {
+    let scene = scene().await;
+    let (system, cast) = (&scene.world.system, &scene.cast);
+    scene.start(&cast.ana).await;
+    scene.start(&cast.bo).await;
+    let running = scene.deploy(&cast.ana).await.id;
+    scene.claim(&cast.ana, running).await.unwrap();
+    let of_ana = scene.deploy(&cast.ana).await.id;
+    let of_bo = scene.deploy(&cast.bo).await.id;
+    let expiring = async |member| {
+        let found = directory::members::expired_by_deactivation(system, &cast.di, member).await.unwrap();
+        found.into_iter().map(|request| request.id).collect::<Vec<_>>()
+    };
+    assert_eq!(expiring(cast.ana.member).await, [of_ana]);
+    assert!(expiring(cast.cy.member).await.is_empty());
+    let refused = directory::members::expired_by_deactivation(system, &cast.cy, cast.ana.member).await;
+    assert_eq!(no(refused), "you need the permission members.manage for that");
+
+    scene.world.deactivate(&cast.di, cast.ana.member).await;
+    assert_eq!(scene.state(of_ana).await, StateName::Expired);
+    assert_eq!(expiring(cast.bo.member).await, [of_bo]);
+    scene.wait(60);
+    assert!(expiring(cast.bo.member).await.is_empty(), "it has expired already");
+}
+
+#[tokio::test]
 async fn taking_the_last_role_with_the_permission_from_its_holder_ends_it() {
     let scene = scene().await;
     let ana = &scene.cast.ana;

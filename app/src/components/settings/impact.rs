@@ -1,6 +1,6 @@
 //! What a change of membership would make impossible, and the question whether to make it.
 
-use governance::impact::{Impact, ReopenedRequest};
+use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use leptos::prelude::*;
 use words::view;
 
@@ -45,7 +45,8 @@ fn listed(lead: &'static str, mut things: Vec<(String, String, Vec<String>)>) ->
     let more = things.len().saturating_sub(LISTED);
     things.truncate(LISTED);
     let lines = things.into_iter().map(|(href, name, reasons)| {
-        view! { <li><a class="link" href=href>{name}</a>{format!(": {}.", reasons.join("; "))}</li> }
+        let reasons = (!reasons.is_empty()).then(|| format!(": {}.", reasons.join("; ")));
+        view! { <li><a class="link" href=href>{name}</a>{reasons}</li> }
     });
     let lines: Vec<_> = lines.collect();
     let more = (more > 0).then(|| view! { <li>{t!(impact.and_more, count = more)}</li> });
@@ -73,21 +74,29 @@ pub fn ConfirmImpact(
 }
 
 /// In a question before a step: what it would block, with the field that confirms it, and which approved requests it
-/// would reopen. If it does neither, it says so.
+/// would reopen or expire. If it does none of that, it says so.
 #[component]
 pub fn ForewarnedOf(
     /// What it would make impossible.
     impact: Impact,
     /// The approved requests that would go back to pending.
     reopened: Vec<ReopenedRequest>,
+    /// The approved requests that would expire with a break-glass session.
+    expiring: Vec<ExpiringRequest>,
 ) -> impl IntoView {
-    let harmless = (impact.is_empty() && reopened.is_empty()).then(|| {
+    let harmless = (impact.is_empty() && reopened.is_empty() && expiring.is_empty()).then(|| {
         view! { <Notice tone=Tone::Ok><p>{t!(impact.blocks_nothing)}</p></Notice> }
     });
     let reopened = (!reopened.is_empty()).then(|| {
         let title = t!(impact.reopens_title, count = reopened.len());
         let lines = reopened.into_iter().map(|one| (format!("/approvals/{}", one.id), one.subject, one.needs));
         let list = listed(t!(impact.reopened_lead), lines.collect());
+        view! { <Notice tone=Tone::Warn title>{list}</Notice> }
+    });
+    let expiring = (!expiring.is_empty()).then(|| {
+        let title = t!(impact.expires_title, count = expiring.len());
+        let lines = expiring.into_iter().map(|one| (format!("/approvals/{}", one.id), one.subject, Vec::new()));
+        let list = listed(t!(impact.expiring_lead), lines.collect());
         view! { <Notice tone=Tone::Warn title>{list}</Notice> }
     });
     let blocked = (!impact.is_empty()).then(|| {
@@ -99,7 +108,7 @@ pub fn ForewarnedOf(
             <input type="hidden" name="confirmed" value=seen />
         }
     });
-    view! { {blocked} {reopened} {harmless} }
+    view! { {blocked} {reopened} {expiring} {harmless} }
 }
 
 /// A step that came back: why it was refused, or its preview with the button that confirms it.
@@ -165,7 +174,8 @@ mod tests {
     }
 
     fn forewarned(impact: Impact, reopened: Vec<ReopenedRequest>) -> String {
-        Owner::new().with(|| view! { <ForewarnedOf impact reopened /> }.to_html().replace("<!>", ""))
+        let expiring = Vec::new();
+        Owner::new().with(|| view! { <ForewarnedOf impact reopened expiring /> }.to_html().replace("<!>", ""))
     }
 
     #[test]
@@ -207,6 +217,17 @@ mod tests {
         let html = forewarned(Impact::default(), vec![request]);
         assert!(html.contains("1 approved request will go back to pending"), "{html}");
         assert!(html.contains(">#7 release.deploy</a>: Gate would need 1 approval."), "{html}");
+        assert!(!html.contains("confirmed") && !html.contains(t!(impact.blocks_nothing)), "{html}");
+    }
+
+    #[test]
+    fn approved_requests_that_expire_are_linked() {
+        let (impact, reopened) = (Impact::default(), Vec::new());
+        let expiring = vec![ExpiringRequest { id: RequestId(Uuid::nil()), subject: "#7 release.deploy".into() }];
+        let html =
+            Owner::new().with(|| view! { <ForewarnedOf impact reopened expiring /> }.to_html().replace("<!>", ""));
+        assert!(html.contains("1 approved request will expire") && html.contains("href=\"/approvals/"), "{html}");
+        assert!(html.contains(">#7 release.deploy</a></li>"), "{html}");
         assert!(!html.contains("confirmed") && !html.contains(t!(impact.blocks_nothing)), "{html}");
     }
 

@@ -2,7 +2,7 @@
 
 use governance::Permission;
 use governance::ids::MemberId;
-use governance::impact::{Impact, ReopenedRequest};
+use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use governance::wire::directory::MemberView;
 use leptos::prelude::*;
 use service::directory::members;
@@ -22,10 +22,11 @@ struct Deactivation {
     /// What it would make impossible.
     impact: Impact,
     reopened: Vec<ReopenedRequest>,
+    expiring: Vec<ExpiringRequest>,
 }
 
-/// Asks whether to deactivate a member, and shows what that would block or reopen. Finding that out looks at all members
-/// and unfinished requests, so the member's own page doesn't do it.
+/// Asks whether to deactivate a member, and shows what that would block, reopen or expire. Finding that out looks at all
+/// members and unfinished requests, so the member's own page doesn't do it.
 #[component]
 pub fn DeactivateMemberPage() -> impl IntoView {
     page::inside(load(), |deactivation| deactivation.map(body))
@@ -42,11 +43,12 @@ async fn load() -> Result<Option<Deactivation>, Refused> {
     }
     let impact = members::impact_of_deactivation(&system, &viewer.caller, id).await?;
     let reopened = members::reopened_by_deactivation(&system, &viewer.caller, id).await?;
-    Ok(Some(Deactivation { viewer, member, impact, reopened }))
+    let expiring = members::expired_by_deactivation(&system, &viewer.caller, id).await?;
+    Ok(Some(Deactivation { viewer, member, impact, reopened, expiring }))
 }
 
 fn body(deactivation: Deactivation) -> impl IntoView {
-    let Deactivation { viewer, member, impact, reopened } = deactivation;
+    let Deactivation { viewer, member, impact, reopened, expiring } = deactivation;
     let posted = form::of::<DeactivateMember>();
     let errors = posted.problems(&[]);
     let outdated = posted.impact().is_some().then(|| {
@@ -64,7 +66,7 @@ fn body(deactivation: Deactivation) -> impl IntoView {
                 <Form action={form::action::<DeactivateMember>()}>
                     <p>{t!(members.deactivate_text)}</p>
                     <input type="hidden" name="id" value=id />
-                    <ForewarnedOf impact reopened />
+                    <ForewarnedOf impact reopened expiring />
                     <FormFooter>
                         <Button variant=Variant::Danger>{confirm}</Button>
                         <LinkButton href variant=Variant::Ghost>{t!(settings.cancel)}</LinkButton>

@@ -1,6 +1,7 @@
 //! What the policy editor's preview is drawn from, and the check before it.
 
 use crate::support::{field, world_with_cast};
+use governance::preview::Draft;
 use governance::samples::production_gate_body;
 use service::{Error, policies};
 
@@ -38,7 +39,24 @@ async fn the_preview_is_for_those_who_manage_policies() {
     let (world, cast) = world_with_cast().await;
     let facts = policies::studio(&world.system, &cast.bo).await.map(drop);
     let checked = policies::check(&world.system, &cast.bo, &production_gate_body()).await;
-    for refused in [facts, checked] {
+    let drawn = policies::preview(&world.system, &cast.bo, production_gate_body(), Vec::new()).await.map(drop);
+    for refused in [facts, checked, drawn] {
         assert!(matches!(refused, Err(Error::Forbidden(_))), "{refused:?}");
+    }
+}
+
+#[tokio::test]
+async fn the_server_draws_the_same_preview_as_the_browser_one_draft_after_another() {
+    let (world, cast) = world_with_cast().await;
+    let (system, di) = (&world.system, &cast.di);
+    let facts = policies::studio(system, di).await.unwrap();
+    for (approvals, team, is_new) in [(2, "SRE", false), (3, "SRE", true), (9, "SRE", false), (2, "on-call", true)] {
+        let mut body = production_gate_body();
+        body.quorum.min_approvals = approvals;
+        body.quorum.required_team_ids = vec![team.to_owned()];
+        let new_teams = if is_new { vec![team.to_owned()] } else { Vec::new() };
+        let expected = Draft::of(&body, &facts.roster_with(&new_teams), &facts.actions(), facts.zone, facts.now);
+        assert!(expected.preview.is_some(), "{expected:?}");
+        assert_eq!(policies::preview(system, di, body, new_teams).await.unwrap(), expected);
     }
 }

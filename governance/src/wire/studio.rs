@@ -7,7 +7,9 @@ use crate::action::{Actions, CustomAction, Definition};
 use crate::ids::{MemberId, OrgRoleId, TeamId};
 use crate::labels;
 use crate::people::{Member, OrgRole, Permission, Roster, Team};
+use crate::policy::PolicyBody;
 use crate::policy::clocks::ZoneTable;
+use crate::preview::Draft;
 use crate::zone::Tz;
 use crate::{Facts, Place, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -78,10 +80,7 @@ impl StudioFacts {
         let places = places.chain(facts.directory.clusters().map(|cluster| Place::Cluster(cluster.id)));
         Self {
             members: members.collect(),
-            actions: (facts.directory.actions().all())
-                .filter(|definition| Definition::of_built_in(definition.action).is_none())
-                .cloned()
-                .collect(),
+            actions: own_actions(facts),
             environments: environments.chain(of_clusters).collect(),
             labels: places.flat_map(|place| labels::texts(facts.directory.labels(place))).collect(),
             zone: facts.settings.timezone,
@@ -101,36 +100,12 @@ impl StudioFacts {
 
     /// Who is who once these teams are created, each with the reader as its first member. Teams that exist stay as they are.
     pub fn roster_with(&self, new_teams: &[String]) -> Roster {
-        let roster = self.roster();
-        let missing = new_teams.iter().filter(|name| roster.find_team(name).is_none()).enumerate();
-        let missing: Vec<Team> = missing
-            .map(|(place, name)| Team { id: TeamId(Uuid::from_u128(place as u128 + 1)), name: name.clone() })
-            .collect();
-        if missing.is_empty() {
-            return roster;
-        }
-        let joined = |member: &Member| {
-            let mut member = member.clone();
-            if Some(member.id) == self.reader {
-                member.teams.extend(missing.iter().map(|team| team.id));
-            }
-            member
-        };
-        Roster::new(
-            roster.members().map(joined),
-            roster.teams().cloned().chain(missing.iter().cloned()),
-            roster.roles().cloned(),
-        )
+        with_teams(self.roster(), new_teams, self.reader)
     }
 
     /// What can be requested.
     pub fn actions(&self) -> Actions {
-        let custom = |definition: &Definition| CustomAction {
-            definition: definition.clone(),
-            payload_schema: None,
-            archived: false,
-        };
-        Actions::new(self.actions.iter().map(custom))
+        actions_with(&self.actions)
     }
 
     /// Who is who.
@@ -156,4 +131,51 @@ impl StudioFacts {
             self.roles.iter().map(role),
         )
     }
+}
+
+/// The preview that a browser draws from [`StudioFacts`], drawn from the facts themselves. It copies the members only if
+/// one of `new_teams` doesn't exist yet.
+pub fn draft(facts: &Facts, reader: MemberId, body: &PolicyBody, new_teams: &[String], now: Timestamp) -> Draft {
+    // A browser knows no delegations and no archived actions.
+    let roster = with_teams(facts.roster.clone().with_delegations(Vec::new()), new_teams, Some(reader));
+    Draft::of(body, &roster, &actions_with(&own_actions(facts)), facts.settings.timezone, now)
+}
+
+/// The organization's own actions that aren't archived.
+fn own_actions(facts: &Facts) -> Vec<Definition> {
+    let all = facts.directory.actions().all();
+    all.filter(|definition| Definition::of_built_in(definition.action).is_none()).cloned().collect()
+}
+
+/// The built-in actions and these.
+fn actions_with(own: &[Definition]) -> Actions {
+    let custom = |definition: &Definition| CustomAction {
+        definition: definition.clone(),
+        payload_schema: None,
+        archived: false,
+    };
+    Actions::new(own.iter().map(custom))
+}
+
+/// The roster with those of these teams that it lacks, each with one member.
+fn with_teams(roster: Roster, new_teams: &[String], first_member: Option<MemberId>) -> Roster {
+    let missing = new_teams.iter().filter(|name| roster.find_team(name).is_none()).enumerate();
+    let missing: Vec<Team> = missing
+        .map(|(place, name)| Team { id: TeamId(Uuid::from_u128(place as u128 + 1)), name: name.clone() })
+        .collect();
+    if missing.is_empty() {
+        return roster;
+    }
+    let joined = |member: &Member| {
+        let mut member = member.clone();
+        if Some(member.id) == first_member {
+            member.teams.extend(missing.iter().map(|team| team.id));
+        }
+        member
+    };
+    Roster::new(
+        roster.members().map(joined),
+        roster.teams().cloned().chain(missing.iter().cloned()),
+        roster.roles().cloned(),
+    )
 }

@@ -30,5 +30,5 @@ pub use release::{locking, release};
 pub use restore::restore;
 pub use save::{Saved, save, save_and_bind};
 pub use show::{list, names, not_covering, show};
-pub use studio::{check, studio};
+pub use studio::{check, preview, studio};
 pub use versions::{compare, compare_draft, version, versions};

@@ -14,10 +14,8 @@ pub async fn draw_policy(#[server(flatten)] policy: PolicyForm) -> Result<String
     use crate::components::policies::editor::PreviewAnswer;
     use crate::kit::form_answer::html;
     use crate::session::{caller, system};
-    use governance::preview::Draft;
 
-    let facts = service::policies::studio(&system()?, &caller().await?).await?;
-    let roster = facts.roster_with(&policy.new_team_names());
-    let draft = Draft::of(&policy.body(), &roster, &facts.actions(), facts.zone, facts.now);
+    let draft =
+        service::policies::preview(&system()?, &caller().await?, policy.body(), policy.new_team_names()).await?;
     Ok(html(|| view! { <PreviewAnswer draft /> }))
 }

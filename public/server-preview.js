@@ -2,6 +2,7 @@
 //
 //   <server-preview form="the id of the form" action="/forms/…">
 //     <leptos-island>        [data-drawn] in it says that it takes over. Only hidden here: hydration needs it unchanged
+//     <template>             a line for when no answer comes
 //     <div hidden>           where the server's preview goes
 //   </server-preview>
 //
@@ -12,12 +13,20 @@
 const EVENTS = ["input", "change", "submit", "pageshow"];
 /** How many milliseconds to wait for the next key. Longer than the island's pause, so an island that is ready comes first. */
 const PAUSE = 200;
+/** How many milliseconds to wait for an answer. No other request starts meanwhile. */
+const TIMEOUT = 15_000;
 
 class ServerPreview extends HTMLElement {
-  /** The fields that were sent last. Only the answer to them is shown. @type {URLSearchParams | undefined} */
+  /** The fields that were sent last. @type {URLSearchParams | undefined} */
   #sent;
   /** @type {number | undefined} */
   #timer;
+  /** Whether a request is in flight. */
+  #busy = false;
+  /** Whether a pause ended during that request, so the form needs another look after it. */
+  #askAgain = false;
+  /** The line that says that the preview is out of date. @type {Element | undefined} */
+  #failure;
   #observer = new MutationObserver(() => this.#handOver());
 
   connectedCallback() {
@@ -43,21 +52,37 @@ class ServerPreview extends HTMLElement {
     // A browser that comes back to the page fills in the form by itself.
     if (type !== "pageshow" && !(target instanceof Node && this.#form.contains(target))) return;
     clearTimeout(this.#timer);
+    this.#askAgain = false;
     // The next page answers. For someone who is logged out, an answer now would end the session that keeps their text.
     if (type !== "submit") this.#timer = setTimeout(() => this.#ask(), PAUSE);
   }
 
   async #ask() {
+    this.#askAgain = this.#busy;
+    if (this.#busy) return;
     const sent = fields(this.#form);
     if (String(sent) === this.#sent?.toString()) return;
     this.#sent = sent;
     // Before the answer: screen readers announce only changes to regions that are there already.
     if (this.#place.hidden) this.#copyIsland();
+    this.#busy = true;
     const html = await post(this.getAttribute("action") ?? "", sent);
+    this.#busy = false;
+    // The island has taken over.
     if (sent !== this.#sent) return;
-    // Without an answer the preview and its button stay, and the next event asks again.
-    if (html === undefined) this.#sent = undefined;
+    if (html === undefined) this.#fail();
     else this.#keepFocus(this.#place, () => this.#show(html));
+    if (this.#askAgain) this.#ask();
+  }
+
+  /** Without an answer the preview and its button stay, and the next event asks again. */
+  #fail() {
+    this.#sent = undefined;
+    if (this.#failure?.isConnected) return;
+    const line = this.querySelector("template")?.content.firstElementChild;
+    if (!line) return;
+    this.#failure = document.importNode(line, true);
+    this.#place.querySelector(".preview-remarks")?.prepend(this.#failure);
   }
 
   #copyIsland() {
@@ -69,6 +94,7 @@ class ServerPreview extends HTMLElement {
 
   /** @param {string} html */
   #show(html) {
+    this.#failure?.remove();
     const [old, next] = [this.#place, /** @type {HTMLElement} */ (this.#place.cloneNode())];
     next.innerHTML = html;
     if (next.querySelector(".week")) return update(old, next);
@@ -133,7 +159,8 @@ function update(old, next) {
 /** @param {string} action @param {URLSearchParams} body @returns {Promise<string | undefined>} */
 async function post(action, body) {
   try {
-    const answer = await fetch(action, { method: "POST", body, headers: { accept: "application/json" } });
+    const signal = AbortSignal.timeout(TIMEOUT);
+    const answer = await fetch(action, { method: "POST", body, headers: { accept: "application/json" }, signal });
     return answer.ok ? await answer.json() : undefined;
   } catch {
     return undefined;

@@ -16,6 +16,7 @@ const drawn = (page: Page) => page.locator("[data-drawn]");
 const WASM = "**/*.wasm";
 const DRAW = "**/forms/policies/draw";
 const OUTDATED = "This preview shows your last valid changes.";
+const NOT_UPDATED = "This preview is out of date. Press Preview to update it.";
 
 /** Holds requests back until the returned function is called. */
 async function hold(page: Page, url: string, options?: { times: number }) {
@@ -151,11 +152,19 @@ test("the server draws the preview until the island takes over", async ({ owner,
   await expect(approvals).toBeFocused();
   await axe(owner);
 
-  const overtaken = await typeWithLateAnswer(owner, "3");
-  await approvals.fill("4");
+  // One request at a time. What is typed meanwhile goes into the next one.
+  const slow = await typeWithLateAnswer(owner, "3");
+  const draws: string[] = [];
+  owner.on("request", (request) => request.url().endsWith("/draw") && draws.push(request.url()));
+  for (const number of ["7", "4"]) {
+    await approvals.fill(number);
+    await owner.clock.fastForward(1000);
+  }
+  await owner.evaluate(() => fetch("/healthz").then((answer) => answer.text()));
+  expect(draws).toHaveLength(0);
+  await slow();
   await expect(sentence(owner)).toContainText("4 approvals");
-  await overtaken();
-  await expect(sentence(owner)).toContainText("4 approvals");
+  expect(draws).toHaveLength(1);
 
   // The wasm arrives in the middle of a request.
   const late = await typeWithLateAnswer(owner, "5");
@@ -198,6 +207,31 @@ test("a half-typed form keeps its last preview, also when the wasm arrives", asy
   await expect(outdated).toBeHidden();
 });
 
+test("a preview that wasn't updated says so, until an answer comes or the island takes over", async ({ owner, axe }) => {
+  const release = await hold(owner, WASM);
+  const notice = aside(owner).getByText(NOT_UPDATED);
+  const fail = async (approvals: string) => {
+    await owner.route(DRAW, (route) => route.abort(), { times: 1 });
+    await Promise.all([owner.waitForEvent("requestfailed", (request) => request.url().endsWith("/draw")), field(owner, "Approvals").fill(approvals)]);
+    await expect(notice).toBeVisible();
+  };
+  await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
+  await fail("2");
+  await fail("3");
+  await axe(owner);
+  await expect(notice).toHaveCount(1);
+
+  await field(owner, "Approvals").fill("4");
+  await expect(sentence(owner)).toContainText("4 approvals");
+  await expect(notice).toHaveCount(0);
+
+  await fail("5");
+  release();
+  await expect(drawn(owner)).toBeVisible();
+  await expect(sentence(owner)).toContainText("5 approvals");
+  await expect(notice).toHaveCount(0);
+});
+
 test("without the wasm the preview follows the form, and its button works when requests fail", async ({ rest, owner }) => {
   await api(rest);
   const { policy } = await gate(rest, ONE_APPROVAL, { environment: "api/production" });
@@ -223,6 +257,7 @@ test("without the wasm the preview follows the form, and its button works when r
   await owner.context().clearCookies();
   const [refused] = await Promise.all([owner.waitForResponse(DRAW), field(owner, "Approvals").fill("4")]);
   expect(refused.status()).toBe(401);
+  await expect(aside(owner).getByText(NOT_UPDATED)).toBeVisible();
   await expect(sentence(owner)).toContainText("3 approvals");
   await previewButton(owner).click();
   await expect(owner).toHaveURL(/\/login/);

@@ -20,6 +20,9 @@ pub(super) fn LivePreview(
     view! {
         <server-preview form=FORM action=action class="stack">
             <Studio form=FORM.to_owned() first />
+            <template>
+                <p class="text-sm font-medium" role="alert">{t!(preview.not_updated)}</p>
+            </template>
             <div class="stack" hidden=true></div>
         </server-preview>
         <Script name="server-preview.js" text=include_str!("../../../../../public/server-preview.js") />

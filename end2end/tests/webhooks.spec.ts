@@ -1,6 +1,7 @@
 // Webhooks: made, tested, rotated and retried on their pages.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
+import { ONE_APPROVAL } from "../support/acme";
 import { ask, choices, expectError, expectNotice, field, main } from "../support/parts";
 import { Receiver, verified } from "../support/receiver";
 import { FOUNDED } from "../support/server";
@@ -105,5 +106,21 @@ test("a webhook is made, tested, rotated, disabled by its receiver, enabled and 
   const dialog = await ask(owner, owner.getByRole("button", { name: "Delete webhook…" }), "Delete the webhook Pipeline?");
   await dialog.getByRole("button", { name: "Delete webhook" }).click();
   await expect(main(owner)).toContainText("No webhooks yet");
+  await receiver.close();
+});
+
+test("pages sort webhooks and policies without regard to capitals and accents", async ({ rest, owner, visit }) => {
+  const sorted = ["alerts", "Équipe", "Zoo"];
+  const receiver = await new Receiver().open();
+  for (const name of sorted) {
+    await rest.post("/webhooks", { name, url: receiver.url, events: ["team.*"] });
+    await rest.post("/approval-policies", { ...ONE_APPROVAL, name });
+  }
+  for (const path of ["/settings/webhooks", "/approval-policies"]) {
+    await visit(owner, path);
+    // The list comes last. Findings above it name policies, too.
+    const names = await main(owner).getByRole("link", { name: /^(alerts|Équipe|Zoo)$/ }).allTextContents();
+    expect(names.slice(-3).map((name) => name.trim())).toEqual(sorted);
+  }
   await receiver.close();
 });

@@ -51,7 +51,7 @@ async fn decided(world: &World, by: &Caller, reviewer: &Caller, verdict: Verdict
     requests::review(&world.system, reviewer, id, body).await.unwrap();
 }
 
-async fn month(world: &World, caller: &Caller) -> InsightsView {
+pub async fn month(world: &World, caller: &Caller) -> InsightsView {
     insights::show(&world.system, caller, Period::Month, None).await.unwrap()
 }
 

@@ -1,9 +1,11 @@
 //! Names are the same however they are typed, and resources have other names besides.
 
+use crate::insights::month;
 use crate::support::{Cast, World, field, no, world_with_cast};
 use governance::ids::EnvironmentId;
 use governance::resources::Environment;
 use governance::samples::production_gate_body;
+use governance::wire::Ref;
 use governance::wire::directory::{ClusterBody, EnvironmentBody, EnvironmentView, OrgRoleBody, ProjectBody, TeamBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{OpenBody, TargetBody};
@@ -124,4 +126,20 @@ async fn another_name_belongs_to_one_resource_and_leads_nobody_out_of_a_policy()
     let op = world.join(di, "op@example.com", &["operator"]).await;
     let refused = environments::update(system, &op, cast.staging, environment("staging", Some(&[]))).await;
     assert_eq!(no(refused), "you need the permission policies.manage for that");
+}
+
+#[tokio::test]
+async fn policies_are_sorted_without_regard_to_capitals_and_accents() {
+    let (world, cast) = world_with_cast().await;
+    let (system, di) = (&world.system, &cast.di);
+    let sorted = ["api", "Équipe", "Zoo"];
+    for name in sorted {
+        let body = governance::policy::PolicyBody { name: name.into(), ..production_gate_body() };
+        let policy = policies::create(system, di, &body, None).await.unwrap().id.to_string();
+        let bind = BindBody { policy, environment: Some("api/production".into()), ..BindBody::default() };
+        bindings::bind(system, di, &bind, "", None).await.unwrap();
+    }
+    let names = |all: Vec<Ref>| all.into_iter().map(|policy| policy.name).collect::<Vec<_>>();
+    assert_eq!(names(policies::names(system, di).await.unwrap()), sorted);
+    assert_eq!(names(month(&world, di).await.unused_policies), sorted);
 }

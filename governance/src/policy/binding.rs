@@ -64,6 +64,13 @@ impl PolicySet {
         policies
     }
 
+    /// The templates in the order in which people see them. [`Self::by_name`] is for what is stored or decided.
+    pub fn for_display(&self) -> Vec<&Policy> {
+        let mut policies: Vec<&Policy> = self.policies.iter().collect();
+        policies.sort_by_cached_key(|policy| (names::sort_key(&policy.template.name), policy.id));
+        policies
+    }
+
     /// A template in its current version.
     pub fn policy(&self, id: TemplateId) -> Option<&Policy> {
         self.policies.iter().find(|policy| policy.id == id)

@@ -33,7 +33,7 @@ pub async fn protecting(system: &System, caller: &Caller, action: Action) -> Res
     let facts = facts::load(&tx, caller.organization).await?;
     let enforced = enforced(&facts.policies);
     let protects = |policy: &&Policy| enforced.contains(&policy.id) && policy.template.protects(action);
-    let found = facts.policies.by_name().into_iter().filter(protects);
+    let found = facts.policies.for_display().into_iter().filter(protects);
     Ok(found.map(|policy| Ref::new(policy.id.0, &policy.template.name)).collect())
 }
 

@@ -58,7 +58,7 @@ pub async fn own(system: &System, caller: &Caller) -> Result<OwnDelegations, Err
         roster.members().filter(|member| member.active && member.id != caller.member).collect();
     others.sort_by_cached_key(|member| (sort_key(&member.name), member.id));
     let policies = facts::policy_set(&tx, caller.organization).await?;
-    let accepting = policies.by_name().into_iter().filter(|policy| policy.template.allow_delegates);
+    let accepting = policies.for_display().into_iter().filter(|policy| policy.template.allow_delegates);
     Ok(OwnDelegations {
         delegations: seen(&tx, caller, &roster, false).await?,
         people: others.into_iter().map(|member| Ref::new(member.id.0, &member.name)).collect(),

@@ -18,6 +18,7 @@ use crate::{Caller, Error, System};
 use chrono::{Days, NaiveDate, TimeDelta};
 use governance::ids::{MemberId, OrganizationId};
 use governance::insights::{Age, Counts, End, Histogram, Pair, Period, Quick, Span, Waits};
+use governance::names::sort_key;
 use governance::time::start_of_day;
 use governance::wire::Ref;
 use governance::wire::insights::{
@@ -203,7 +204,9 @@ async fn unused(tx: &Tx, organization: OrganizationId, facts: &Facts) -> Result<
     let bound = never.into_iter().filter(|id| facts.policies.bindings_of(*id).next().is_some());
     let named =
         |id: governance::ids::TemplateId| Some(Ref::new(id.0, facts.policies.policy(id)?.template.name.clone()));
-    Ok(bound.filter_map(named).collect())
+    let mut unused: Vec<Ref> = bound.filter_map(named).collect();
+    unused.sort_by_cached_key(|policy| sort_key(&policy.name));
+    Ok(unused)
 }
 
 /// A part whose requests are listed, as it is stored.

@@ -39,7 +39,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let set = facts::policy_set(&tx, caller.organization).await?;
-    Ok(set.by_name().into_iter().map(|policy| Ref::new(policy.id.0, &policy.template.name)).collect())
+    Ok(set.for_display().into_iter().map(|policy| Ref::new(policy.id.0, &policy.template.name)).collect())
 }
 
 /// One policy, live or archived.

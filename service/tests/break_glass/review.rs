@@ -6,6 +6,7 @@ use chrono::TimeDelta;
 use governance::Refusal;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, FollowUpId};
+use governance::names::sort_key;
 use governance::wire::break_glass::{Debt, FollowUpBody, ReviewBody, SessionView};
 use governance::wire::directory::{MemberBody, OrganizationBody};
 use service::directory::{members, organization};
@@ -250,7 +251,7 @@ async fn every_active_member_can_own_a_follow_up_however_many_there_are() {
     let owners = async |by| break_glass::story(system, by, session.id).await.unwrap().owners;
     let names: Vec<String> = owners(di).await.into_iter().map(|owner| owner.name).collect();
     assert_eq!(names.len(), 204, "Ana, Bo, Cy, Di and 200 more");
-    assert!(names.is_sorted_by_key(|name| name.to_lowercase()) && !names.contains(&"El".to_owned()), "{names:?}");
+    assert!(names.is_sorted_by_key(|name| sort_key(name)) && !names.contains(&"El".to_owned()), "{names:?}");
     assert!(owners(&scene.cast.bo).await.is_empty(), "who cannot review needs none");
 }
 

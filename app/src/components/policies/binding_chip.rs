@@ -1,6 +1,7 @@
 //! Bindings as chips.
 
 use governance::ids::OrganizationId;
+use governance::names::sort_key;
 use governance::policy::Mode;
 use governance::wire::policies::BindingView;
 use leptos::prelude::*;
@@ -43,7 +44,7 @@ pub fn BindingChips(
             .into_any();
     }
     let mut bindings = bindings;
-    bindings.sort_by_key(|binding| (binding.level, binding.name.clone()));
+    bindings.sort_by_cached_key(|binding| (binding.level, sort_key(&binding.name)));
     let more = bindings.len().saturating_sub(MOST);
     let chips: Vec<_> =
         bindings.into_iter().take(MOST).map(|binding| view! { <BindingChip binding organization /> }).collect();
@@ -54,4 +55,31 @@ pub fn BindingChips(
         </div>
     }
     .into_any()
+}
+
+#[cfg(all(test, feature = "ssr"))]
+mod tests {
+    use governance::Scope;
+    use governance::ids::BindingId;
+    use governance::wire::Ref;
+    use uuid::Uuid;
+
+    use super::*;
+
+    #[test]
+    fn chips_are_sorted_without_regard_to_capitals_and_accents() {
+        let sorted = ["api / dev", "api / Étude", "api / Live"];
+        let binding = |name: &str| BindingView {
+            id: BindingId(Uuid::nil()),
+            policy: Ref::new(Uuid::nil(), "Gate"),
+            level: Scope::Environment,
+            resource: Some(Ref::new(Uuid::nil(), name)),
+            name: name.to_owned(),
+            mode: Mode::Enforce,
+        };
+        let bindings: Vec<BindingView> = sorted.into_iter().rev().map(binding).collect();
+        let organization = OrganizationId(Uuid::nil());
+        let html = Owner::new().with(|| view! { <BindingChips bindings organization /> }.to_html());
+        assert!(sorted.map(|name| html.find(name).unwrap()).is_sorted(), "{html}");
+    }
 }

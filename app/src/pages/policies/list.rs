@@ -2,6 +2,7 @@
 
 use governance::Permission;
 use governance::analysis::{PolicyFinding, PolicyFlaw};
+use governance::names::sort_key;
 use governance::wire::Page;
 use governance::wire::policies::PolicyView;
 use leptos::prelude::*;
@@ -25,7 +26,9 @@ pub fn PoliciesPage() -> impl IntoView {
             let archived = page::query("archived").is_some();
             let seek = Seek { after: page::query("after"), limit: None };
             let system = system()?;
-            let policies = service::policies::list(&system, &viewer.caller, archived, &seek).await?;
+            let mut policies = service::policies::list(&system, &viewer.caller, archived, &seek).await?;
+            // Within the page only: pages are cut in the order of the REST API.
+            policies.items.sort_by_cached_key(|policy| sort_key(&policy.body.name));
             // What is archived gates nothing, and nothing is wrong with that.
             let mut findings =
                 if archived { Vec::new() } else { service::policies::findings(&system, &viewer.caller).await? };

@@ -1,6 +1,7 @@
 //! `/settings/webhooks`.
 
 use governance::Permission;
+use governance::names::sort_key;
 use leptos::prelude::*;
 use messages::webhooks::WebhookView;
 use service::webhooks;
@@ -19,7 +20,9 @@ pub fn WebhooksPage() -> impl IntoView {
     page::inside(
         async {
             let viewer = reader_with(Permission::OrganizationManage).await?;
-            let webhooks = webhooks::list(&system()?, &viewer.caller).await?;
+            let mut webhooks = webhooks::list(&system()?, &viewer.caller).await?;
+            // Only here: the REST API keeps its order.
+            webhooks.sort_by_cached_key(|webhook| sort_key(&webhook.name));
             Ok::<_, Refused>((viewer, webhooks))
         },
         |(viewer, webhooks)| body(viewer, webhooks),

@@ -15,7 +15,7 @@ pub async fn draw_policy(#[server(flatten)] policy: PolicyForm) -> Result<String
     use crate::kit::form_answer::html;
     use crate::session::{caller, system};
 
-    let draft =
-        service::policies::preview(&system()?, &caller().await?, policy.body(), policy.new_team_names()).await?;
+    let new_teams = policy.new_team_names();
+    let draft = service::policies::preview(&system()?, &caller().await?, policy.body(), new_teams).await?;
     Ok(html(|| view! { <PreviewAnswer draft /> }))
 }

@@ -128,7 +128,9 @@ pub fn spellings(text: &str) -> BTreeSet<String> {
         return BTreeSet::from([text.to_owned()]);
     }
     let small = lower(text);
-    let cases = [text.to_owned(), upper(text), capital(&small), small];
+    // The text can end inside a Greek word, which has no final sigma there.
+    let unfinished = small.replace('ς', "σ");
+    let cases = [text.to_owned(), upper(text), capital(&small), small, capital(&unfinished), unfinished];
     cases.iter().flat_map(|text| [text.clone(), composed(text), decomposed(text)]).collect()
 }
 

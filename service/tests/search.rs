@@ -10,7 +10,7 @@ use service::search::search;
 #[tokio::test]
 async fn letters_beyond_ascii_are_found_and_wildcards_stand_for_themselves() {
     let (world, cast) = world_with_cast().await;
-    let reasons = ["Ölçüm servisini güncelle", "ÄRGER mit 100% CPU", "Fix a_b", "C:\\temp"];
+    let reasons = ["Ölçüm servisini güncelle", "ÄRGER mit 100% CPU", "Fix a_b", "C:\\temp", "Οδόστρωμα προσθήκη"];
     for reason in reasons {
         let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
         let body = OpenBody { action: "release.deploy".into(), target, reason: reason.into(), ..OpenBody::default() };
@@ -31,6 +31,8 @@ async fn letters_beyond_ascii_are_found_and_wildcards_stand_for_themselves() {
         ("cpu", reasons[1]),
         ("FIX A_B", reasons[2]),
         ("c:\\TEMP", reasons[3]),
+        ("ΠΡΟΣ", reasons[4]),
+        ("ΟΔΌΣ", reasons[4]),
     ] {
         assert_eq!(found(text).await, [reason], "{text}");
     }

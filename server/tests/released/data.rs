@@ -9,35 +9,87 @@ use governance::policy_file::PolicyFile;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 
-/// From the tests' own day to some hours after the databases were left.
-const LATER: TimeDelta = TimeDelta::days(345);
+/// The databases that a release left, and what they hold.
+struct Release {
+    folder: &'static str,
+    /// From the tests' own day to some hours after the databases were made.
+    later: TimeDelta,
+    sqlite: Contents,
+    postgres: Contents,
+}
 
-const SQLITE: &[u8] = include_bytes!("1/demo.db");
-const POSTGRES: &str = include_str!("1/postgres.sql");
+#[derive(Clone, Copy)]
+struct Contents {
+    /// An owner's email and password.
+    owner: (&'static str, &'static str),
+    requests: usize,
+    events: usize,
+    /// A member to erase: a word that finds them, their name, and their name afterwards.
+    erased: [&'static str; 3],
+    /// Whether the release's export and policy file come from this database.
+    is_demo: bool,
+}
 
-/// The first release's database, brought up to date.
-async fn opened() -> (Site, TestServer) {
+const DEMO_1: Contents = Contents {
+    owner: ("olivia@northwind.example", "northwind-demo"),
+    requests: 46,
+    events: 263,
+    erased: ["priya", "Priya Raman", "Erased person 1"],
+    is_demo: true,
+};
+const DEMO_2: Contents =
+    Contents { requests: 50, events: 303, erased: ["priya", "Priya Raman", "Erased person 2"], ..DEMO_1 };
+
+const RELEASES: [Release; 2] = [
+    Release {
+        folder: "1",
+        later: TimeDelta::days(345),
+        sqlite: DEMO_1,
+        postgres: Contents {
+            owner: ("olivia@acme.example", "acme-password-1"),
+            requests: 11,
+            events: 50,
+            erased: ["r0", "R0", "Erased person 1"],
+            is_demo: false,
+        },
+    },
+    Release { folder: "2", later: TimeDelta::days(353), sqlite: DEMO_2, postgres: DEMO_2 },
+];
+
+impl Release {
+    fn file(&self, name: &str) -> String {
+        format!("{}/tests/released/{}/{name}", env!("CARGO_MANIFEST_DIR"), self.folder)
+    }
+
+    fn text(&self, name: &str) -> String {
+        std::fs::read_to_string(self.file(name)).unwrap()
+    }
+}
+
+/// Migrates a release's database, and logs an owner in.
+async fn opened(release: &Release) -> (Site, TestServer, Contents) {
     let database = Database::empty().await;
-    let (email, password) = match database.url.strip_prefix("sqlite://") {
+    let contents = match database.url.strip_prefix("sqlite://") {
         Some(file) => {
-            std::fs::write(file.split('?').next().unwrap(), SQLITE).unwrap();
-            ("olivia@northwind.example", "northwind-demo")
+            std::fs::write(file.split('?').next().unwrap(), std::fs::read(release.file("demo.db")).unwrap()).unwrap();
+            release.sqlite
         }
         None => {
             let connection = sea_orm::Database::connect(&database.url).await.unwrap();
-            // What begins so is for the program psql alone.
-            let statements: Vec<_> = POSTGRES.lines().filter(|line| !line.starts_with('\\')).collect();
+            // Lines that start with a backslash are commands of psql.
+            let dump = release.text("postgres.sql");
+            let statements: Vec<_> = dump.lines().filter(|line| !line.starts_with('\\')).collect();
             connection.execute_unprepared(&statements.join("\n")).await.unwrap();
             connection.close().await.unwrap();
-            ("olivia@acme.example", "acme-password-1")
+            release.postgres
         }
     };
     migration::up(&database.url).await.unwrap();
     let site = site_over(database, &[]).await;
-    site.clock.advance(LATER);
+    site.clock.advance(release.later);
     let browser = site.browser();
-    sign_in(&browser, email, password).await.assert_status(StatusCode::CREATED);
-    (site, browser)
+    sign_in(&browser, contents.owner.0, contents.owner.1).await.assert_status(StatusCode::CREATED);
+    (site, browser, contents)
 }
 
 fn on_sqlite(site: &Site) -> bool {
@@ -66,9 +118,14 @@ async fn all(browser: &TestServer, path: &str) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn the_first_releases_database_opens_whole() {
-    let (site, browser) = opened().await;
-    let (requests, events) = if on_sqlite(&site) { (46, 263) } else { (11, 50) };
+async fn the_database_of_each_release_opens_whole() {
+    for release in &RELEASES {
+        opens_whole(release).await;
+    }
+}
+
+async fn opens_whole(release: &Release) {
+    let (_site, browser, Contents { requests, events, .. }) = opened(release).await;
     let listed = all(&browser, "/requests").await;
     assert_eq!(listed.len(), requests);
     for request in &listed {
@@ -93,22 +150,32 @@ async fn the_first_releases_database_opens_whole() {
 
 #[tokio::test]
 async fn people_stay_signed_in_across_an_upgrade() {
-    let (site, _) = opened().await;
+    let (site, ..) = opened(&RELEASES[0]).await;
     let id = if on_sqlite(&site) { "SS5ep4VRN335sKvGo_HXQQ" } else { "FkWlUmUdSMQRCjA5UiC2lA" };
     let cookie = value(&format!("countersign={id}"));
     site.browser().get("/api/v1/session").add_header(header::COOKIE, cookie).await.assert_status_ok();
 }
 
 #[tokio::test]
-async fn the_first_releases_policy_file_changes_nothing() {
-    let (site, browser) = opened().await;
-    // The file is of the demo organization.
-    if !on_sqlite(&site) {
-        return;
+async fn what_the_second_release_added_is_still_there() {
+    let (_site, browser, _) = opened(&RELEASES[1]).await;
+    assert!(get(&browser, "/actions/dns.change").await["payloadSchema"].is_object());
+    for list in ["/webhooks", "/service-accounts", "/delegations"] {
+        assert!(!all(&browser, list).await.is_empty(), "{list}");
     }
-    let file = PolicyFile::read(include_str!("1/policies.yaml")).unwrap();
-    let plan = browser.post("/api/v1/policy-set/plan").json(&json!(file)).await.json::<Value>();
-    assert_eq!(plan["changes"], json!([]), "{plan}");
+    assert_eq!(get(&browser, "/members?q=erased").await["items"][0]["name"], "Erased person 1");
+}
+
+#[tokio::test]
+async fn the_policy_file_of_each_release_changes_nothing() {
+    for release in &RELEASES {
+        let (_site, browser, contents) = opened(release).await;
+        if contents.is_demo {
+            let file = PolicyFile::read(&release.text("policies.yaml")).unwrap();
+            let plan = browser.post("/api/v1/policy-set/plan").json(&json!(file)).await.json::<Value>();
+            assert_eq!(plan["changes"], json!([]), "{plan}");
+        }
+    }
 }
 
 /// What `countersign audit verify` says of an export that is intact.
@@ -123,15 +190,22 @@ fn verified(export: &str, key: &str, more: &[&str]) -> String {
 }
 
 #[test]
-fn the_first_releases_export_is_intact() {
-    let file = |name: &str| format!("{}/tests/released/1/{name}", env!("CARGO_MANIFEST_DIR"));
-    verified(&file("export.jsonl"), &file("key.pem"), &[]);
+fn the_export_of_each_release_is_intact() {
+    for release in &RELEASES {
+        verified(&release.file("export.jsonl"), &release.file("key.pem"), &[]);
+    }
 }
 
 #[tokio::test]
-async fn the_first_releases_log_holds_what_was_signed_then_after_someone_is_erased() {
-    let (site, browser) = opened().await;
-    let (who, name) = if on_sqlite(&site) { ("priya", "Priya Raman") } else { ("r0", "R0") };
+async fn the_log_of_each_release_holds_what_was_signed_then_after_someone_is_erased() {
+    for release in &RELEASES {
+        holds_what_was_signed(release).await;
+    }
+}
+
+async fn holds_what_was_signed(release: &Release) {
+    let (_site, browser, contents) = opened(release).await;
+    let [who, name, alias] = contents.erased;
     let member = get(&browser, &format!("/members?q={who}")).await["items"][0]["id"].as_str().unwrap().to_owned();
     let (path, left) = (format!("/api/v1/members/{member}"), json!({ "active": false }));
     let refused = browser.patch(&path).json(&left).await.json::<Value>();
@@ -141,7 +215,7 @@ async fn the_first_releases_log_holds_what_was_signed_then_after_someone_is_eras
     let erasure = json!({ "memberName": name, "reason": "They asked for it" });
     let erased = browser.post(&format!("{path}/erasure")).json(&erasure).await;
     assert_eq!(erased.status_code(), StatusCode::OK, "{}", erased.text());
-    assert_eq!(erased.json::<Value>()["name"], "Erased person 1");
+    assert_eq!(erased.json::<Value>()["name"], alias);
 
     let checked = browser.post("/api/v1/audit-events/verification").await.json::<Value>();
     assert_eq!(checked["status"], "intact", "{checked}");
@@ -156,12 +230,20 @@ async fn the_first_releases_log_holds_what_was_signed_then_after_someone_is_eras
     let export = keep("export.jsonl", &export);
     let key = keep("key.pem", &browser.get("/api/v1/audit-events/key.pem").await.text());
     // What was signed then, but for the export itself, which came after the database was left.
-    let signed = include_str!("1/export.jsonl").lines().filter(|line| line.starts_with("{\"checkpoint\""));
-    let signed: Vec<_> = signed.filter(|line| !line.contains("\"sequence\":264,")).collect();
-    let said = if on_sqlite(&site) {
+    let (old, later) = (release.text("export.jsonl"), format!("\"sequence\":{},", contents.events + 1));
+    let signed = old.lines().filter(|line| line.starts_with("{\"checkpoint\"") && !line.contains(&later));
+    let signed: Vec<_> = signed.collect();
+    let said = if contents.is_demo {
         verified(&export, &key, &["--witness", &keep("signed.jsonl", &signed.join("\n"))])
     } else {
         verified(&export, &key, &[])
     };
     assert!(said.contains("personal data was erased from"), "{said}");
+}
+
+#[test]
+fn an_export_that_was_saved_with_a_byte_order_mark_is_intact() {
+    let (release, file) = (&RELEASES[1], tempfile::NamedTempFile::new().unwrap());
+    std::fs::write(&file, format!("\u{feff}{}", release.text("export.jsonl"))).unwrap();
+    verified(file.path().to_str().unwrap(), &release.file("key.pem"), &[]);
 }

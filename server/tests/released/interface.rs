@@ -3,9 +3,8 @@
 use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
 use std::collections::BTreeSet;
-use std::sync::LazyLock;
 
-static RELEASED: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(include_str!("1/openapi.json")).unwrap());
+const RELEASED: [&str; 2] = [include_str!("1/openapi.json"), include_str!("2/openapi.json")];
 
 /// Who writes a value, and who reads it.
 #[derive(Clone, Copy, PartialEq)]
@@ -17,14 +16,18 @@ enum Way {
 }
 
 /// Compares the released interface with today's.
-#[derive(Default)]
-struct Comparison {
+struct Comparison<'a> {
+    released: &'a Value,
     /// Pairs of schemas that are being compared or were, since schemas can hold themselves.
     known: BTreeSet<(String, String, bool)>,
     lost: Vec<String>,
 }
 
-impl Comparison {
+impl<'a> Comparison<'a> {
+    fn with(released: &'a Value) -> Self {
+        Self { released, known: BTreeSet::new(), lost: Vec::new() }
+    }
+
     fn says(&mut self, at: &str, what: &str) {
         self.lost.push(format!("{at}: {what}"));
     }
@@ -35,7 +38,7 @@ impl Comparison {
         {
             return;
         }
-        let (old, new) = (resolved(&RELEASED, old), resolved(&DOCUMENT, new));
+        let (old, new) = (resolved(self.released, old), resolved(&DOCUMENT, new));
         self.types(way, at, old, new);
         self.members(way, at, old, new);
         if old["items"].is_object() {
@@ -84,7 +87,7 @@ impl Comparison {
         let candidates = new["oneOf"].as_array().map_or(&alone[..], Vec::as_slice);
         let mut best: Option<Vec<String>> = None;
         for candidate in candidates {
-            let mut trial = Self { known: self.known.clone(), lost: Vec::new() };
+            let mut trial = Self { known: self.known.clone(), ..Self::with(self.released) };
             trial.schema(way, at, variant, candidate);
             if best.as_ref().is_none_or(|best| trial.lost.len() < best.len()) {
                 best = Some(trial.lost);
@@ -150,9 +153,15 @@ fn words(value: &Value) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_route_and_field_of_the_first_release_is_still_there() {
-    let mut comparison = Comparison::default();
-    for (path, item) in RELEASED["paths"].as_object().unwrap() {
+fn every_route_and_field_of_each_release_is_still_there() {
+    for released in RELEASED {
+        is_still_there(&serde_json::from_str(released).unwrap());
+    }
+}
+
+fn is_still_there(released: &Value) {
+    let mut comparison = Comparison::with(released);
+    for (path, item) in released["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {
             let at = format!("{} {path}", method.to_uppercase());
             match DOCUMENT["paths"][path].get(method) {
@@ -170,7 +179,7 @@ fn a_comparison_finds_what_is_lost_and_what_is_newly_required() {
     let old = serde_json::json!({ "type": "object", "properties": { "a": { "type": "string" } }, "required": ["a"] });
     let new = serde_json::json!({ "type": "object", "properties": { "b": { "type": "string" } }, "required": ["b"] });
     let lost = |way| {
-        let mut comparison = Comparison::default();
+        let mut comparison = Comparison::with(&Value::Null);
         comparison.schema(way, "x", &old, &new);
         comparison.lost
     };

@@ -47,9 +47,9 @@ fn required(help: &str) -> Vec<&str> {
     needed.skip(2).collect()
 }
 
-fn still_accepted(released: &str, help: impl Fn(&[&str]) -> String) {
-    let commands = commands(released);
-    assert!(commands.len() > 7, "{}", commands.len());
+fn still_accepted(released: [&str; 2], help: impl Fn(&[&str]) -> String) {
+    let commands: Vec<_> = released.into_iter().flat_map(commands).collect();
+    assert!(commands.len() > 14, "{}", commands.len());
     for (arguments, before) in commands {
         let now = help(&arguments);
         let name = arguments.join(" ");
@@ -66,7 +66,7 @@ fn still_accepted(released: &str, help: impl Fn(&[&str]) -> String) {
 
 #[test]
 fn the_command_takes_what_it_took() {
-    still_accepted(include_str!("1/command-line.txt"), |arguments| {
+    still_accepted([include_str!("1/command-line.txt"), include_str!("2/command-line.txt")], |arguments| {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         let line = ["countersign"].iter().chain(arguments).chain(&["--help"]);
         assert_eq!(cli::run(line, &mut out, &mut err), 0, "{arguments:?}: {}", String::from_utf8_lossy(&err));
@@ -80,7 +80,7 @@ fn the_command_takes_what_it_took() {
 
 #[test]
 fn the_server_takes_what_it_took() {
-    still_accepted(include_str!("1/server.txt"), |arguments| {
+    still_accepted([include_str!("1/server.txt"), include_str!("2/server.txt")], |arguments| {
         let output = Command::new(env!("CARGO_BIN_EXE_server")).args(arguments).arg("--help").output().unwrap();
         assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).unwrap()

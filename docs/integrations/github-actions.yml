@@ -21,6 +21,7 @@ env:
 
 jobs:
   # Waits outside the queue, so a newer release can ask for approval meanwhile and replace this one.
+  # It names the command so that the approval covers it, and doesn't run it.
   approval:
     runs-on: [self-hosted, linux]
     # A job on a hosted runner ends after 6 hours, on your own after 5 days.
@@ -35,7 +36,8 @@ jobs:
         # With `exec`, cancelling the workflow cancels the request.
         run: |
           exec countersign run --wait-only --action release.deploy --project api --environment production \
-            --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" --timeout 24h
+            --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" --timeout 24h \
+            --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
 
   # Runs what was approved, one deployment at a time. To ask again, re-run all jobs, not only this one.
   deploy:
@@ -55,4 +57,4 @@ jobs:
         run: |
           exec countersign run --no-wait --action release.deploy --project api --environment production \
             --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" \
-            -- ./deploy.sh release.yaml
+            --bind deploy.sh --bind-command -- ./deploy.sh release.yaml

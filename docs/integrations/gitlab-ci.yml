@@ -16,6 +16,7 @@ stages: [approval, deploy]
       aud: $COUNTERSIGN_URL
 
 # Waits outside the queue, so a newer release can ask for approval meanwhile and replace this one.
+# It names the command so that the approval covers it, and doesn't run it.
 approval:
   extends: .production
   stage: approval
@@ -31,7 +32,8 @@ approval:
     # With `exec`, cancelling the job cancels the request (Docker and Kubernetes executors).
     - |
       exec countersign run --wait-only --action release.deploy --project api --environment production \
-        --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" --timeout 24h
+        --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" --timeout 24h \
+        --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
   artifacts:
     reports:
       dotenv: approval.env
@@ -49,4 +51,4 @@ deploy:
     - |
       exec countersign run --no-wait --action release.deploy --project api --environment production \
         --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" \
-        -- ./deploy.sh release.yaml
+        --bind deploy.sh --bind-command -- ./deploy.sh release.yaml

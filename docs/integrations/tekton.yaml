@@ -43,7 +43,7 @@ spec:
         # With `exec`, cancelling the run cancels the request.
         exec countersign run --action release.deploy --project "$PROJECT" --environment "$ENVIRONMENT" \
           --reason "$REASON" --payload release.yaml --idempotency-key "$KEY" --timeout 24h \
-          -- ./deploy.sh release.yaml
+          --bind deploy.sh --bind-command -- ./deploy.sh release.yaml
 ---
 apiVersion: tekton.dev/v1
 kind: Pipeline

@@ -3,6 +3,7 @@
 use crate::payload_digests::{as_opened_earlier, payload};
 use crate::support::{Cast, World, field, no, world_with_cast};
 use governance::ids::RequestId;
+use governance::payload::BoundInputs;
 use governance::policy::PolicyBody;
 use governance::request::{StateName, Verdict};
 use governance::samples::production_gate_body;
@@ -192,4 +193,19 @@ async fn payloads_that_shared_a_rounded_digest_are_not_decided_together() {
     let refused = review_many(&world.system, &cast.ana, &ids, &review(Verdict::Approve)).await;
     assert!(matches!(refused, Err(Error::Invalid(_))), "{refused:?}");
     assert_eq!(state(&world, &cast, ids[0]).await, StateName::Pending);
+}
+
+#[tokio::test]
+async fn requests_that_bind_different_commands_are_not_decided_together() {
+    let (world, cast) = gated().await;
+    let mut ids = Vec::new();
+    for verb in ["apply", "destroy"] {
+        let target = TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None };
+        let payload = PayloadBody { json: Some("{}".parse().unwrap()), ..PayloadBody::default() };
+        let body = OpenBody { action: "release.deploy".into(), target, payload: Some(payload), ..OpenBody::default() };
+        let bound = BoundInputs { command: vec!["tofu".into(), verb.into()], ..BoundInputs::default() };
+        ids.push(requests::open_bound(&world.system, &cast.el, body, &bound, None).await.unwrap().request.id);
+    }
+    let refused = review_many(&world.system, &cast.ana, &ids, &review(Verdict::Approve)).await;
+    assert!(matches!(refused, Err(Error::Invalid(_))), "{refused:?}");
 }

@@ -30,7 +30,7 @@ pub struct Args {
 /// # Errors
 /// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::new(&args.server).and_then(|client| Ok((open(args, &client)?, client.now())));
+    let got = Client::new(&args.server).and_then(|client| Ok((open(args, &client, streams)?, client.now())));
     match value_or_status(got, streams)? {
         Err(status) => return Ok(status),
         Ok((request, _)) if args.output == Output::Json => json(streams.out, &request)?,
@@ -39,7 +39,12 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::DONE)
 }
 
-fn open(args: &Args, client: &Client) -> Result<RequestView, Failure> {
-    let (body, key) = (args.request.body(&args.request.payload()?, client), args.request.key());
+fn open(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, Failure> {
+    let inputs = args.request.inputs(Vec::new())?;
+    if let Some(warning) = inputs.payload.warning() {
+        // A warning that can't be written is no reason to stop.
+        let _ = writeln!(streams.err, "{warning}");
+    }
+    let (body, key) = (args.request.body(&inputs, client), args.request.key());
     client.patient(&Patience::new(args.patience)).post_once("/requests", &key, &body)
 }

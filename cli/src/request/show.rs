@@ -2,8 +2,9 @@
 
 use super::{Named, find, print_request};
 use crate::client::{Client, Failure, Server};
-use crate::output::{Output, json};
+use crate::output::{Output, harmless, json};
 use crate::{Streams, exit, value_or_status};
+use governance::payload::{BoundFile, BoundInputs};
 use governance::wire::requests::RequestView;
 use std::io;
 
@@ -26,13 +27,26 @@ pub struct Args {
 /// # Errors
 /// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let got = Client::new(&args.server).and_then(|client| Ok((seen(args, &client)?, client.now())));
+    let got = Client::new(&args.server).and_then(|client| Ok((seen(args, &client)?, client)));
     match value_or_status(got, streams)? {
         Err(status) => return Ok(status),
         Ok((request, _)) if args.output == Output::Json => json(streams.out, &request)?,
-        Ok((request, now)) => print_request(&request, now, streams.out)?,
+        Ok((request, client)) => {
+            print_request(&request, client.now(), streams.out)?;
+            print_bound(&client, &request, streams.out)?;
+        }
     }
     Ok(exit::DONE)
+}
+
+/// Prints nothing if the server is of an earlier release, or the token can't read payloads.
+fn print_bound(client: &Client, request: &RequestView, out: &mut dyn io::Write) -> io::Result<()> {
+    let bound: BoundInputs = client.get(&format!("/requests/{}/bound", request.id), &[]).unwrap_or_default();
+    if !bound.command.is_empty() {
+        writeln!(out, "  {}", t!(requests.bound_command, command = harmless(&bound.command_line())))?;
+    }
+    let line = |file: &BoundFile| t!(requests.bound_file, path = harmless(&file.path), digest = file.digest);
+    bound.files.iter().try_for_each(|file| writeln!(out, "  {}", line(file)))
 }
 
 fn seen(args: &Args, client: &Client) -> Result<RequestView, Failure> {

@@ -1,13 +1,17 @@
 //! The arguments that describe a new request, for `run` and `request open`.
 
+mod bound;
+mod inputs;
 mod payload;
 
+pub use inputs::{Inputs, Recheck};
 pub use payload::Payload;
 
 use crate::ci;
 use crate::client::{Client, Failure};
 use clap::builder::{OsStringValueParser, PossibleValue, TypedValueParser};
-use governance::wire::requests::{OpenBody, TargetBody};
+use governance::payload::BoundInputs;
+use governance::wire::requests::{NewRequestBody, TargetBody};
 use governance::{Action, Executor};
 use std::ffi::OsStr;
 
@@ -39,6 +43,9 @@ pub struct RequestArgs {
     #[arg(help = t!(help.new_request_before))]
     #[arg(long, value_name = "FILE", requires = "payload")]
     before: Option<String>,
+    #[arg(help = t!(help.new_request_bind))]
+    #[arg(long, value_name = "PATH")]
+    bind: Vec<String>,
     #[arg(help = t!(help.new_request_idempotency_key))]
     #[arg(long, value_name = "KEY")]
     idempotency_key: Option<String>,
@@ -58,18 +65,21 @@ impl RequestArgs {
         self.action.key()
     }
 
-    /// The payload, read now.
+    /// Reads the payload and the bound files. `command` is the command line to bind, or empty.
     ///
     /// # Errors
-    /// A file that cannot be read, is no text, or is not what its media type says.
-    pub fn payload(&self) -> Result<Payload, Failure> {
-        Payload::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())
+    /// A file that cannot be read, or a payload that is no text or is not what its media type says.
+    pub fn inputs(&self, command: Vec<String>) -> Result<Inputs, Failure> {
+        // First the payload: a command that pipes it in may still be writing the bound files.
+        let payload = Payload::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?;
+        let files = self.bind.iter().map(|path| bound::read(path)).collect::<Result<_, _>>()?;
+        Ok(Inputs { payload, bound: BoundInputs { files, command } })
     }
 
     /// The body that opens it on behalf of this client.
-    pub fn body(&self, payload: &Payload, client: &Client) -> OpenBody {
+    pub fn body(&self, inputs: &Inputs, client: &Client) -> NewRequestBody {
         let told = self.triggered_by.as_deref().map(str::trim).filter(|who| !who.is_empty()).map(str::to_owned);
-        OpenBody {
+        NewRequestBody {
             action: self.action.key().to_owned(),
             target: TargetBody {
                 project: self.project.clone(),
@@ -77,7 +87,8 @@ impl RequestArgs {
                 cluster: self.cluster.clone(),
             },
             reason: self.reason.clone(),
-            payload: payload.body.clone(),
+            payload: inputs.payload.body.clone(),
+            bound: inputs.bound.clone(),
             resubmission_of: None,
             triggered_by: told.or_else(|| ci::started_by().filter(|_| client.has_token())),
         }

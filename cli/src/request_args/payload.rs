@@ -1,7 +1,4 @@
-//! The payload of a request: read when it is opened, and again when it is claimed.
-//!
-//! What is claimed is what is about to be executed, so the digest at the claim is that of the file as it is
-//! then. Where it changed while people approved, the server refuses the claim.
+//! The payload of a request. A file is read again later, to see whether it changed. A pipe can be read only once.
 //!
 //! A byte order mark is no part of JSON. In any other text it stays: the digest is of the bytes that COMMAND gets.
 
@@ -35,7 +32,7 @@ pub struct Payload {
     pub body: Option<PayloadBody>,
     file: Option<String>,
     media_type: String,
-    /// What came from standard input, which can be read only once.
+    /// What came from a pipe or from standard input.
     text: Option<String>,
 }
 
@@ -48,8 +45,12 @@ impl Payload {
         let Some(file) = file else {
             return Ok(Self { body: None, file: None, media_type: String::new(), text: None });
         };
-        if file == "-" && before == Some("-") {
+        if is_standard_input(file) && before.is_some_and(is_standard_input) {
             return Err(Failure::Unusable(t!(requests.both_standard_input).to_owned()));
+        }
+        let is_stream = is_standard_input(file) || std::fs::metadata(file).is_ok_and(|file| !file.is_file());
+        if is_stream && before == Some(file) {
+            return Err(Failure::Unusable(t!(requests.pipe_used_twice, file)));
         }
         let media_type = media_type.unwrap_or_else(|| guess(file)).to_owned();
         let text = text(file)?;
@@ -63,7 +64,7 @@ impl Payload {
             PayloadBody { media_type, text: Some(text.clone()), before, ..PayloadBody::default() }
         };
         checked(&body)?;
-        let text = (file == "-").then_some(text);
+        let text = is_stream.then_some(text);
         Ok(Self { body: Some(body), file: Some(file.to_owned()), media_type, text })
     }
 
@@ -75,9 +76,9 @@ impl Payload {
     pub fn digest_now(&self, approved: Digest) -> Result<Digest, Failure> {
         let (Some(sent), Some(file)) = (&self.body, &self.file) else { return Ok(digest(None)) };
         let sent = checked(sent)?;
-        let now = match file.as_str() {
-            "-" => sent.digest(),
-            _ => match Self::read(Some(file), Some(&self.media_type), None)?.body {
+        let now = match self.text {
+            Some(_) => sent.digest(),
+            None => match Self::read(Some(file), Some(&self.media_type), None)?.body {
                 Some(body) => checked(&body)?.digest(),
                 None => digest(None),
             },
@@ -85,15 +86,30 @@ impl Payload {
         Ok(same_content(approved, now, Some(&sent)))
     }
 
-    /// What helps where the server refused a claim because the payload is not the approved one.
-    pub fn advice(&self, failure: &Failure) -> Option<String> {
-        let Failure::Refused(problem) = failure else { return None };
-        let file = self.file.as_deref().filter(|file| *file != "-")?;
-        problem.violations.iter().find(|violation| violation.code == "payload-mismatch")?;
-        Some(t!(run.payload_changed_hint, file))
+    /// The digest of the payload as it was read for the request.
+    ///
+    /// # Errors
+    /// None after [`Payload::read`] succeeded.
+    pub fn digest(&self) -> Result<Digest, Failure> {
+        Ok(digest(self.body.as_ref().map(checked).transpose()?.as_ref()))
     }
 
-    /// What came from standard input, and so can be given on.
+    pub fn file(&self) -> Option<&str> {
+        self.file.as_deref()
+    }
+
+    /// A warning if it's empty, as a command that failed leaves its output.
+    pub fn warning(&self) -> Option<String> {
+        let text = self.body.as_ref()?.text.as_ref()?;
+        text.trim().is_empty().then(|| t!(requests.payload_empty, file = name(self.file().unwrap_or_default())))
+    }
+
+    /// The path of a pipe that it drained, which no one can read again. Standard input doesn't count, because it's passed on.
+    pub fn drained_pipe(&self) -> Option<&str> {
+        self.file().filter(|file| self.text.is_some() && !is_standard_input(file))
+    }
+
+    /// What came from a pipe or from standard input, to pass it on.
     pub fn piped(&self) -> Option<&str> {
         self.text.as_deref()
     }
@@ -113,6 +129,10 @@ fn guess(file: &str) -> &'static str {
     TYPES.iter().find(|(known, _)| *known == end).map_or("text/plain", |(_, media_type)| media_type)
 }
 
+fn is_standard_input(file: &str) -> bool {
+    matches!(file, "-" | "/dev/stdin" | "/dev/fd/0")
+}
+
 fn name(file: &str) -> &str {
     if file == "-" { t!(common.standard_input) } else { file }
 }
@@ -120,7 +140,7 @@ fn name(file: &str) -> &str {
 fn text(file: &str) -> Result<String, Failure> {
     let bad = |why: String| Failure::Unusable(format!("{}: {why}", name(file)));
     let mut bytes = Vec::new();
-    let read = if file == "-" {
+    let read = if is_standard_input(file) {
         std::io::stdin().lock().read_to_end(&mut bytes)
     } else {
         std::fs::File::open(file).and_then(|mut file| file.read_to_end(&mut bytes))

@@ -6,7 +6,7 @@ use super::interrupts::Came;
 use crate::client::Failure;
 use crate::exit;
 use crate::output::{RED, YELLOW};
-use crate::request_args::random_key;
+use crate::request_args::{Recheck, random_key};
 use governance::ids::ClaimId;
 use governance::wire::requests::{ClaimBody, ClaimView};
 use governance::{StateName, Violation};
@@ -23,7 +23,8 @@ impl Run<'_> {
     pub(super) fn claim(&mut self) -> Result<Option<ClaimId>, u8> {
         let Some(request) = &self.request else { return Err(exit::UNREACHABLE) };
         let (id, approved) = (request.id, request.payload.digest);
-        let payload_digest = self.payload.digest_now(approved).map_err(|failure| self.failed(&failure))?;
+        let Recheck { digest: payload_digest, changed } =
+            self.inputs.recheck(approved).map_err(|failure| self.failed(&failure))?;
         let ((client, watch), key) = (self.insistent(), random_key());
         let (path, body) =
             (format!("/requests/{id}/claim"), ClaimBody { payload_digest, allow_older: self.args.allow_older });
@@ -54,7 +55,7 @@ impl Run<'_> {
                 self.report(claim.claim_id, &ended);
                 Err(ended.status)
             }
-            (Err(failure), signal) => match self.refused(&failure) {
+            (Err(failure), signal) => match self.refused(&failure, &changed) {
                 Err(status) => Err(signal.map_or(status, |signal| exit::of_signal(signal.number))),
                 Ok(()) => signal.map_or(Ok(None), |signal| self.interrupted(signal).map(|()| None)),
             },
@@ -62,7 +63,7 @@ impl Run<'_> {
     }
 
     /// Tells why there is no claim. It is worth to wait again where approvals have to be given anew.
-    fn refused(&mut self, failure: &Failure) -> Result<(), u8> {
+    fn refused(&mut self, failure: &Failure, changed: &[String]) -> Result<(), u8> {
         if matches!(failure, Failure::Away { .. }) {
             let status = self.failed(failure);
             self.unknown();
@@ -81,8 +82,8 @@ impl Run<'_> {
         {
             self.progress.say(t!(run.allow_older_hint));
         }
-        if let Some(says) = self.payload.advice(failure) {
-            self.progress.say(&says);
+        for file in changed {
+            self.progress.say(&t!(run.payload_changed_hint, file));
         }
         self.look();
         match self.request.as_ref().map(|request| request.state) {

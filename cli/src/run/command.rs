@@ -1,11 +1,12 @@
 //! COMMAND as a process: whether it is there, and how it ended.
 
 use crate::exit;
+use rustix::fs::Access;
 use std::env;
 use std::ffi::OsStr;
 use std::io::{self, ErrorKind};
 use std::os::unix::process::ExitStatusExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 
 /// How COMMAND ended.
@@ -51,13 +52,24 @@ impl Ended {
     }
 }
 
-/// Whether there is such a program: by its path, or in `PATH`.
-pub fn is_there(program: &OsStr) -> bool {
-    if program.as_encoded_bytes().contains(&b'/') {
-        return Path::new(program).is_file();
+/// Checks that a program can be started: by its path, or from `PATH`.
+///
+/// # Errors
+/// The exit status and the message, as a shell would give them.
+pub fn check(program: &OsStr) -> Result<(), (u8, String)> {
+    let mut candidates: Vec<PathBuf> = if program.as_encoded_bytes().contains(&b'/') {
+        vec![program.into()]
+    } else {
+        env::split_paths(&env::var_os("PATH").unwrap_or_default()).map(|folder| folder.join(program)).collect()
+    };
+    candidates.retain(|path| path.is_file());
+    if candidates.is_empty() {
+        return Err((exit::NOT_FOUND, t!(run.program_not_found, program = program.display())));
     }
-    let folders = env::var_os("PATH").unwrap_or_default();
-    env::split_paths(&folders).any(|folder| folder.join(program).is_file())
+    if candidates.iter().all(|path| rustix::fs::access(path, Access::EXEC_OK).is_err()) {
+        return Err((exit::NOT_EXECUTABLE, t!(run.program_not_executable, program = program.display())));
+    }
+    Ok(())
 }
 
 #[cfg(test)]
@@ -83,8 +95,9 @@ mod tests {
 
     #[test]
     fn a_program_is_found_as_a_shell_finds_it() {
-        assert!(is_there(OsStr::new("sh")) && is_there(OsStr::new("/bin/sh")));
-        assert!(!is_there(OsStr::new("no-such-program")) && !is_there(OsStr::new("./no-such-program")));
-        assert!(!is_there(OsStr::new("/bin")));
+        let status = |program: &str| check(OsStr::new(program)).err().map(|(status, _)| status);
+        assert_eq!(["sh", "/bin/sh"].map(status), [None; 2]);
+        assert_eq!(["no-such-program", "./no-such-program", "/bin"].map(status), [Some(exit::NOT_FOUND); 3]);
+        assert_eq!(status("./Cargo.toml"), Some(exit::NOT_EXECUTABLE));
     }
 }

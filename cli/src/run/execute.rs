@@ -2,7 +2,9 @@
 
 use super::Run;
 use super::command::Ended;
+use crate::exit;
 use crate::output::Output;
+use crate::request_args::Recheck;
 use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::consts::SIGCHLD;
 use std::ffi::OsString;
@@ -20,6 +22,9 @@ impl Run<'_> {
         let Some((program, args)) = self.args.command.split_first() else {
             return Ended { status: 0, succeeded: true, detail: String::new() };
         };
+        if let Some(detail) = self.changed_since_claim() {
+            return Ended { status: exit::REFUSED, succeeded: false, detail };
+        }
         if let Some(signal) = self.stopped() {
             return Ended::not_begun(signal);
         }
@@ -32,6 +37,15 @@ impl Run<'_> {
                 self.progress.say(&ended.detail);
                 ended
             }
+        }
+    }
+
+    /// Checks the files once more, because a claim can take minutes while the server is away.
+    fn changed_since_claim(&self) -> Option<String> {
+        match self.inputs.recheck(self.request.as_ref()?.payload.digest) {
+            Ok(Recheck { changed, .. }) if changed.is_empty() => None,
+            Ok(Recheck { changed, .. }) => Some(t!(run.changed_after_claim, files = changed.join(", "))),
+            Err(_) => Some(t!(run.unreadable_after_claim).to_owned()),
         }
     }
 
@@ -58,7 +72,7 @@ impl Run<'_> {
         if self.args.output == Output::Json {
             command.stdout(io::stderr());
         }
-        let Some(text) = self.payload.piped() else { return command.spawn() };
+        let Some(text) = self.inputs.payload.piped() else { return command.spawn() };
         let mut child = command.stdin(Stdio::piped()).spawn()?;
         if let Some(mut stdin) = child.stdin.take() {
             let text = text.to_owned();

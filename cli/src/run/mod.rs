@@ -15,7 +15,7 @@ mod wait;
 use crate::client::{Client, Failure, Patience, Server};
 use crate::output::{Output, YELLOW, harmless, json};
 use crate::progress::Progress;
-use crate::request_args::{Payload, RequestArgs};
+use crate::request_args::{Inputs, RequestArgs};
 use crate::{Streams, exit, value_or_status};
 use clap::ValueEnum;
 use governance::wire::executors::ExecutorRef;
@@ -33,6 +33,9 @@ pub struct Args {
     #[arg(help = t!(help.run_command))]
     #[arg(last = true, required_unless_present_any = ["no_wait", "wait_only"], value_name = "COMMAND")]
     command: Vec<OsString>,
+    #[arg(help = t!(help.run_bind_command))]
+    #[arg(long, requires = "command")]
+    bind_command: bool,
     #[arg(help = t!(help.run_no_wait))]
     #[arg(long)]
     no_wait: bool,
@@ -73,7 +76,7 @@ enum OnInterrupt {
 struct Run<'a> {
     args: &'a Args,
     client: Client,
-    payload: Payload,
+    inputs: Inputs,
     interrupts: Interrupts,
     progress: Progress<'a>,
     /// The request as it was seen last.
@@ -85,19 +88,24 @@ struct Run<'a> {
 /// # Errors
 /// Signals cannot be taken over.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
-    let ready = ready(args).and_then(|()| Ok((Client::new(&args.server)?, args.request.payload()?)));
-    let (client, payload) = match value_or_status(ready, streams)? {
+    let ready = ready(args).and_then(|()| Ok((Client::new(&args.server)?, inputs(args)?)));
+    let (client, inputs) = match value_or_status(ready, streams)? {
         Ok(ready) => ready,
         Err(status) => return Ok(status),
     };
-    if let Some(program) = args.command.first().filter(|program| !command::is_there(program)) {
+    // With --wait-only, a later job runs COMMAND, perhaps on another machine.
+    let program = args.command.first().filter(|_| !(args.wait_only && args.bind_command));
+    if let Some((status, message)) = program.and_then(|program| command::check(program).err()) {
         // Before anybody is asked to approve it.
-        writeln!(streams.err, "{}", t!(run.program_not_found, program = program.display()))?;
-        return Ok(exit::NOT_FOUND);
+        writeln!(streams.err, "{message}")?;
+        return Ok(status);
+    }
+    if let Some(warning) = inputs.payload.warning() {
+        writeln!(streams.err, "{warning}")?;
     }
     let interrupts = Interrupts::listen()?;
     let progress = Progress::new(&mut *streams.err, streams.terminal);
-    let mut run = Run { args, client, payload, interrupts, progress, request: None };
+    let mut run = Run { args, client, inputs, interrupts, progress, request: None };
     let status = run.walk().unwrap_or_else(|status| status);
     let request = run.request.take();
     drop(run);
@@ -114,6 +122,24 @@ fn ready(args: &Args) -> Result<(), Failure> {
         return Err(Failure::Unusable(t!(run.runs_by_itself, action = args.request.action())));
     }
     Ok(())
+}
+
+fn inputs(args: &Args) -> Result<Inputs, Failure> {
+    let text = |argument: &OsString| {
+        let not_text = || Failure::Unusable(t!(run.argument_not_text, argument = argument.display()));
+        argument.to_str().map(str::to_owned).ok_or_else(not_text)
+    };
+    let command = args.command.iter().filter(|_| args.bind_command).map(text).collect::<Result<_, _>>()?;
+    let inputs = args.request.inputs(command)?;
+    if let Some(file) = inputs.payload.drained_pipe()
+        && args
+            .command
+            .iter()
+            .any(|argument| argument == file || argument.to_string_lossy().ends_with(&format!("={file}")))
+    {
+        return Err(Failure::Unusable(t!(requests.pipe_used_twice, file)));
+    }
+    Ok(inputs)
 }
 
 impl Run<'_> {

@@ -14,7 +14,7 @@ impl Run<'_> {
     /// A lost connection is no risk: asked again with its key, the server gives what it opened before.
     pub(super) fn open(&mut self) -> Result<(), u8> {
         let (client, watch) = self.insistent();
-        let (body, key) = (self.args.request.body(&self.payload, &client), self.args.request.key());
+        let (body, key) = (self.args.request.body(&self.inputs, &client), self.args.request.key());
         let job = self.interrupts.start({
             let key = key.clone();
             move || client.post_once::<RequestView>("/requests", &key, &body)

@@ -88,7 +88,7 @@ fn whoever_only_looks_keeps_a_pause_that_is_asked_for() {
         let began = Instant::now();
         let args = ["request", "show", crate::gate::ID];
         Place::new().countersign(&gate.stub, &args).done().expect(0, &["#42 release.deploy"]);
-        assert_eq!(gate.stub.asked().len(), 2);
+        assert_eq!(gate.stub.asked().len(), 4, "the request and its bound files, each twice");
         assert!(began.elapsed() >= Duration::from_secs(1));
     }
     // A server that is not there is told at once, and so is a pause that is too long.

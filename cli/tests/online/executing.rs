@@ -67,9 +67,12 @@ fn a_command_that_is_not_there_asks_nobody() {
 fn a_command_that_cannot_be_started_is_reported_as_failed() {
     let gate = approved();
     let place = Place::new();
-    place.file("plain", "no program");
+    let path = place.file("plain", "#!/no/such/interpreter\n");
     let args = ["run", "--action", "release.deploy", "--", "./plain"];
-    place.countersign(&gate.stub, &args).done().expect(126, &["could not be started"]);
+    place.countersign(&gate.stub, &args).done().expect(126, &["./plain: not executable"]);
+    assert!(gate.stub.asked().is_empty());
+    std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+    place.countersign(&gate.stub, &args).done().expect(127, &["could not be started"]);
     assert_eq!(gate.request().results[0]["status"], "failed");
 }
 
@@ -95,4 +98,33 @@ fn a_json_payload_is_sent_as_json_with_what_was_before() {
     place.run(&gate, &["--payload", &payload, "--before", &before], "true").done().expect(0, &[]);
     let body: serde_json::Value = serde_json::from_str(&gate.stub.asked()[0].body).unwrap();
     assert_eq!(body["payload"], json!({ "json": { "a": 1, "b": 2 }, "before": { "a": 0 } }));
+}
+
+#[test]
+fn a_payload_from_any_pipe_is_read_once() {
+    let gate = approved();
+    gate.request().digest = governance::Digest::of("SELECT 1;\n").to_string();
+    let done = Place::new().run(&gate, &["--payload", "/dev/stdin"], "cat").done_with("SELECT 1;\n");
+    assert_eq!(done.expect(0, &[]).out, "SELECT 1;\n");
+}
+
+#[test]
+fn what_cannot_be_bound_or_read_asks_no_one() {
+    let (gate, place) = (approved(), Place::new());
+    std::fs::write(place.path("plan"), b"\xff\x00").unwrap();
+    for (options, says) in [
+        (["--bind", "missing"], "--bind missing"),
+        (["--bind", "/dev/null"], "isn't a file or folder"),
+        (["--payload", "plan"], "add the file itself with --bind"),
+    ] {
+        place.run(&gate, &options, "true").done().expect(2, &[says]);
+    }
+    assert!(gate.stub.asked().is_empty());
+}
+
+#[test]
+fn an_empty_payload_file_gives_a_warning() {
+    let (gate, place) = (approved(), Place::new());
+    let file = place.file("plan.txt", "");
+    place.run(&gate, &["--payload", &file], "true").done().expect(0, &["is empty, so approvers will see no change"]);
 }

@@ -1,8 +1,10 @@
 //! What will change if a request is approved, and the digest that ties the claim to it.
 
+mod bound;
 mod json;
 mod number;
 
+pub use bound::{BoundFile, BoundInputs};
 pub use json::{ExactJson, JsonError};
 
 use serde::de::Error as _;
@@ -21,6 +23,11 @@ impl Digest {
     /// The digest of some bytes.
     pub fn of(bytes: impl AsRef<[u8]>) -> Self {
         Self(sha2::Sha256::digest(bytes).into())
+    }
+
+    /// Wraps a SHA-256 hash that was computed elsewhere, such as over a stream.
+    pub const fn from_sha256(hash: [u8; 32]) -> Self {
+        Self(hash)
     }
 }
 

@@ -4,8 +4,8 @@ use super::ChangeReason;
 use super::change::change_in;
 use super::create::view_of;
 use crate::directory::teams;
+use crate::store::facts;
 use crate::store::idempotency::{once, recall, remember};
-use crate::store::{facts, organizations};
 use crate::{Caller, Error, Idempotency, System, bindings};
 use governance::Permission;
 use governance::ids::TemplateId;
@@ -46,9 +46,8 @@ async fn create_once(
     why: &ChangeReason,
     key: Option<&Idempotency>,
 ) -> Result<(PolicyView, Option<Gated>), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     if recall(&tx, caller, key).await?.is_some() {
         return Err(Error::Conflict(t!(policies.already_created).to_owned()));
     }

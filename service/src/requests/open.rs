@@ -3,18 +3,18 @@
 use super::checked_payload::{CheckedPayload, schema_for};
 use super::execute;
 use super::gated::authorize_end_of_bindings;
-use super::superseding::{supersede, undisturbed};
+use super::superseding::supersede;
 use super::trigger::Trigger;
 use super::view::ViewContext;
 use crate::store::idempotency::{once, recall, remember};
-use crate::store::{Tx, events, facts, requests};
+use crate::store::{Tx, bound_inputs, events, executors, facts, requests};
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::RequestId;
-use governance::payload::{self, Payload};
+use governance::payload::{self, BoundInputs, Payload};
 use governance::request::{Request, RequestInput};
 use governance::resources::Target;
 use governance::wire::requests::{OpenBody, RequestView, check_text};
-use governance::{Action, Facts, FieldErrors, Permission};
+use governance::{Action, Executor, Facts, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// A request that was opened, now or by an earlier call with the same key.
@@ -36,7 +36,21 @@ pub async fn open(
     body: OpenBody,
     key: Option<&Idempotency>,
 ) -> Result<Opened, Error> {
-    once(key, || open_checked(system, caller, &body, key)).await
+    open_bound(system, caller, body, &BoundInputs::default(), key).await
+}
+
+/// Like [`open`], for a request whose approval also covers files or a command line.
+///
+/// # Errors
+/// As [`open`].
+pub async fn open_bound(
+    system: &System,
+    caller: &Caller,
+    body: OpenBody,
+    bound: &BoundInputs,
+    key: Option<&Idempotency>,
+) -> Result<Opened, Error> {
+    once(key, || open_checked(system, caller, &body, bound, key)).await
 }
 
 /// Checks the payload, then opens the request; anew where the action got another schema meanwhile.
@@ -44,14 +58,14 @@ async fn open_checked(
     system: &System,
     caller: &Caller,
     body: &OpenBody,
+    bound: &BoundInputs,
     key: Option<&Idempotency>,
 ) -> Result<Opened, Error> {
     let mut payload = CheckedPayload::read(system, caller, body, key).await?;
     loop {
-        let attempt = undisturbed(|| open_once(system, caller, body, &payload, key)).await?;
-        match attempt {
+        match open_once(system, caller, body, bound, &payload, key).await? {
             Ok(opened) => return Ok(opened),
-            Err(OtherSchema(schema)) => payload = CheckedPayload::of(body, schema).await?,
+            Err(OtherSchema(schema)) => payload = CheckedPayload::of(system, body, schema).await?,
         }
     }
 }
@@ -63,10 +77,11 @@ async fn open_once(
     system: &System,
     caller: &Caller,
     body: &OpenBody,
+    bound: &BoundInputs,
     payload: &CheckedPayload,
     key: Option<&Idempotency>,
 ) -> Result<Result<Opened, OtherSchema>, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     let facts = facts::hold_for_change(&tx, caller.organization).await?;
     tx.authorize(caller, Permission::RequestsOpen).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
@@ -80,7 +95,9 @@ async fn open_once(
     if schema != payload.schema.as_deref() {
         return Ok(Err(OtherSchema(schema.map(str::to_owned))));
     }
-    let new = check(&tx, system, caller, body, payload.found.clone(), &facts).await?;
+    let new =
+        NewRequest { bound: bound.clone(), ..check(&tx, system, caller, body, payload.found.clone(), &facts).await? };
+    check_bound(&tx, caller, &new, &facts).await?;
     // What Countersign executes itself is no less than the change that it brings about.
     for needed in new.action.needs() {
         tx.authorize(caller, *needed).await?;
@@ -107,6 +124,7 @@ pub(crate) struct NewRequest {
     pub touches: BTreeSet<Target>,
     pub reason: String,
     pub payload: Option<Payload>,
+    pub bound: BoundInputs,
     pub resubmission_of: Option<(RequestId, u64)>,
     /// Who started the job, as the caller told it.
     pub triggered_by: Option<String>,
@@ -125,7 +143,10 @@ async fn check(
     let action = facts.directory.actions().find(&body.action);
     let target = body.target.resolve(&facts.directory);
     match (&action, &target) {
-        (Ok(action), Ok(target)) => keep(facts.directory.check(*action, target)),
+        (Ok(action), Ok(target)) => {
+            let suits = facts.directory.check(*action, target);
+            keep(suits.and_then(|()| body.target.check_empty_names(*action, target, facts)));
+        }
         (action, target) => {
             if let Err(unknown) = action {
                 keep(Err(FieldErrors::one("action", unknown.to_string())));
@@ -158,11 +179,25 @@ async fn check(
     errors.or(())?;
     match (action, target, reason, payload) {
         (Ok(action), Ok(target), Ok(reason), Ok(payload)) => {
-            let touches = BTreeSet::new();
-            Ok(NewRequest { action, target, touches, reason, payload, resubmission_of, triggered_by })
+            let (touches, bound) = (BTreeSet::new(), BoundInputs::default());
+            Ok(NewRequest { action, target, touches, reason, payload, bound, resubmission_of, triggered_by })
         }
         _ => Err(Error::internal("a request without errors is complete")),
     }
+}
+
+/// Only the caller can check bound inputs before it runs, so they are refused for requests that someone else runs.
+async fn check_bound(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) -> Result<(), Error> {
+    if new.bound.is_empty() {
+        return Ok(());
+    }
+    new.bound.check()?;
+    let executors = executors::list(tx, caller.organization).await?;
+    let has_executor = executors::in_charge_of(&executors, new.action, &new.target, &facts.directory).is_some();
+    if has_executor || new.action.executor() == Executor::Countersign {
+        return Err(Error::field("bound", t!(requests.bound_needs_caller)));
+    }
+    Ok(())
 }
 
 /// Opens a request in a transaction, supersedes older ones with it, and carries it out at once if it is
@@ -188,11 +223,12 @@ pub(crate) async fn open_in(
         opened_by,
         triggered_by,
         reason: new.reason,
-        digest: payload::digest(new.payload.as_ref()),
+        digest: new.bound.digest_with(payload::digest(new.payload.as_ref())),
         resubmission_of: new.resubmission_of,
     };
     let outcome = Request::open(input, &facts, system.now())?;
     let recorded = requests::insert(tx, caller.organization, &outcome, new.payload.as_ref(), &facts).await?;
+    bound_inputs::insert(tx, recorded.request.id, &new.bound).await?;
     supersede(tx, &recorded, &facts, system.now()).await?;
     execute::if_approved(tx, system, recorded, facts).await
 }

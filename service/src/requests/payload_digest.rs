@@ -2,7 +2,7 @@
 //! several payloads.
 
 use crate::blocking::blocking;
-use crate::store::{Tx, requests};
+use crate::store::{Tx, bound_inputs, requests};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::payload::same_content;
@@ -46,13 +46,14 @@ impl Presented {
     }
 }
 
-/// Gives each request the exact digest of its payload, by which they can be compared.
+/// Gives each request the exact digest of its payload and bound inputs, by which they can be compared.
 pub(super) async fn make_exact(tx: &Tx, chosen: &mut [Request]) -> Result<(), Error> {
     let kinds = requests::media_types(tx, chosen.iter().map(|request| request.id)).await?;
     let is_json = |request: &&mut Request| kinds.get(&request.id).is_some_and(|kind| kind == "application/json");
     for request in chosen.iter_mut().filter(is_json) {
         if let Some(payload) = requests::payload(tx, request.id).await? {
-            request.digest = blocking(move || payload.digest()).await?;
+            let bound = bound_inputs::read(tx, request.id).await?;
+            request.digest = blocking(move || bound.digest_with(payload.digest())).await?;
         }
     }
     Ok(())

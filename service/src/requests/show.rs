@@ -2,13 +2,14 @@
 
 use super::view::ViewContext;
 use crate::blocking::blocking;
-use crate::store::{Tx, executors, facts, log, requests, tokens};
+use crate::store::{Tx, bound_inputs, executors, facts, log, requests, tokens};
 use crate::{Caller, Error, System};
 use chrono::TimeDelta;
 use governance::evaluation::{Finding, feasibility, finish};
 use governance::event::Actor;
 use governance::gate::{self, Gate};
 use governance::ids::{MemberId, RequestId};
+use governance::payload::BoundInputs;
 use governance::payload::Payload;
 use governance::policy::Mode;
 use governance::policy::approvers::eligible;
@@ -28,6 +29,7 @@ use std::collections::BTreeSet;
 pub struct Detail {
     pub request: RequestView,
     pub payload: Option<Payload>,
+    pub bound: BoundInputs,
     /// What it would change of policies; empty for everything but a change of policies that is open.
     pub changes: Vec<Planned>,
     /// In the order in which it happened.
@@ -54,6 +56,7 @@ pub struct Earlier {
     pub target: String,
     pub reason: String,
     pub payload: Option<Payload>,
+    pub bound: BoundInputs,
     /// What changed since.
     pub since: Since,
 }
@@ -89,6 +92,7 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<D
     let (request, attached) = requests::read_with_attached(&tx, caller.organization, id, system.now()).await?;
     let facts = facts::load(&tx, caller.organization).await?;
     let payload = requests::payload(&tx, id).await?;
+    let bound = bound_inputs::read(&tx, id).await?;
     let timeline = log::of_request(&tx, caller.organization, id, &facts.roster).await?;
     let earlier = earlier(&tx, caller, &request, system.now()).await?;
     let resubmissions = requests::resubmissions(&tx, caller.organization, id).await?;
@@ -99,6 +103,7 @@ pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<D
         changes: changes(&request, payload.as_ref(), &facts, context.now),
         request: context.view(&request, &facts),
         payload,
+        bound,
         timeline,
         earlier,
         resubmissions: resubmissions.into_iter().map(|(id, number)| RequestRef { id, number }).collect(),
@@ -119,9 +124,10 @@ async fn earlier(tx: &Tx, caller: &Caller, request: &Request, now: Timestamp) ->
     };
     let earlier = requests::read(tx, caller.organization, id, now).await?;
     let payload = requests::payload(tx, id).await?;
+    let bound = bound_inputs::read(tx, id).await?;
     let since = request.since(&earlier);
     let Request { action, target_name, reason, .. } = earlier;
-    Ok(Some(Earlier { request: RequestRef { id, number }, action, target: target_name, reason, payload, since }))
+    Ok(Some(Earlier { request: RequestRef { id, number }, action, target: target_name, reason, payload, bound, since }))
 }
 
 /// The number of a request, and its payload as it is stored. Every member may see it.

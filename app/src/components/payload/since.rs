@@ -30,7 +30,7 @@ pub struct SinceShown {
 impl SinceShown {
     /// What changed since the earlier request of this one. Takes some hundred milliseconds where a payload is `large`.
     pub fn of(detail: &Detail, reading: Reading, large: bool) -> Option<Self> {
-        let Earlier { request, action, target, reason, payload, since } = detail.earlier.as_ref()?;
+        let Earlier { request, action, target, reason, payload, bound, since } = detail.earlier.as_ref()?;
         let (now, mut facts) = (&detail.request, Vec::new());
         if since.action {
             facts.push((t!(payload.action_term), actions::name(*action), now.action_name.clone()));
@@ -38,12 +38,17 @@ impl SinceShown {
         if since.target {
             facts.push((t!(payload.resource_term), target.clone(), now.target.name.clone()));
         }
+        let is_only_bound_changed = *bound != detail.bound && *payload == detail.payload;
+        if *bound != detail.bound {
+            facts.push((t!(request.bound_title), String::new(), t!(request.bound_changed).to_owned()));
+        }
         Some(Self {
             earlier: request.clone(),
             facts,
             reason: since.reason.then(|| reason.clone()),
             policies: since.policies.clone(),
-            payload: since.payload.then(|| {
+            // The digest also covers bound inputs, which have a card of their own.
+            payload: (since.payload && !is_only_bound_changed).then(|| {
                 let between = |reading| Shown::between(payload.as_ref(), detail.payload.as_ref(), reading);
                 shared(large, reading, between)
             }),
@@ -72,7 +77,10 @@ pub fn SinceCard(since: SinceShown) -> impl IntoView {
     let facts: Vec<_> = since
         .facts
         .into_iter()
-        .map(|(term, was, is)| view! { <Fact term>{is} " " <span class="text-muted">{t!(payload.earlier_value, value = was)}</span></Fact> })
+        .map(|(term, was, is)| {
+            let was = (!was.is_empty()).then(|| t!(payload.earlier_value, value = was));
+            view! { <Fact term>{is} " " <span class="text-muted">{was}</span></Fact> }
+        })
         .collect();
     let reason = since.reason.map(|reason| {
         view! {

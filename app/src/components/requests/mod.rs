@@ -2,6 +2,7 @@
 
 pub mod ask;
 pub mod blocked;
+pub mod bound;
 pub mod byline;
 pub mod changes;
 pub mod changes_requested;

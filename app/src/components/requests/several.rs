@@ -46,7 +46,7 @@ pub fn RequestItem(
                 </p>
                 <p class="row-meta">
                     <bdi>{visible(&request.requester.name).0}</bdi>
-                    <span>{moment.distance(request.created_at)}</span>
+                    <span>{moment.ago(request.created_at)}</span>
                     {digest}
                 </p>
                 {(!reason.is_empty()).then(|| view! { <p class="row-whole" dir="auto">{reason}</p> })}

@@ -9,6 +9,7 @@ use service::requests;
 use words::view;
 
 use crate::components::payload::{PayloadCard, Reading, Shown, Turn, View};
+use crate::components::requests::bound::BoundCard;
 use crate::components::requests::reject::is_rejecting;
 use crate::components::requests::review::ReviewManyForm;
 use crate::components::requests::several::{DifferNotice, RequestItem, ResultsCard};
@@ -20,11 +21,14 @@ use crate::moment::Moment;
 use crate::server_functions::requests::ReviewRequests;
 use crate::session::{Ways, caller, step_up, system};
 use crate::{Refused, page};
+use governance::payload::BoundInputs;
 
 struct Seen {
     chosen: Chosen,
     /// The payload that they share, before a decision about them.
     payload: Option<Shown>,
+    /// The same for all of them, since they share a digest.
+    bound: BoundInputs,
     /// What came of the decision that was just taken.
     reviewed: Option<Reviewed>,
     /// How the reader confirms an approval, if they have to.
@@ -57,7 +61,13 @@ pub fn BulkPage() -> impl IntoView {
                 _ => None,
             };
             let (step_up, moment) = (step_up(must_confirm).await?, Moment::load().await?);
-            Ok::<_, Refused>(Seen { chosen, payload, reviewed, step_up, moment })
+            let bound = match &chosen {
+                Chosen::These(chosen) if reviewed.is_none() && !chosen.is_empty() => {
+                    requests::bound_inputs(&system()?, &caller().await?, chosen[0].id).await?
+                }
+                _ => BoundInputs::default(),
+            };
+            Ok::<_, Refused>(Seen { chosen, payload, bound, reviewed, step_up, moment })
         },
         |seen| {
             view! {
@@ -90,7 +100,7 @@ async fn payload_of(one: Option<&RequestView>) -> Result<Option<Shown>, Refused>
 }
 
 fn show(seen: Seen) -> AnyView {
-    let Seen { chosen, payload, reviewed, step_up, moment } = seen;
+    let Seen { chosen, payload, bound, reviewed, step_up, moment } = seen;
     let requests = match chosen {
         Chosen::TooMany => {
             let text = t!(decision.too_many_text, most = TOGETHER_MOST);
@@ -118,7 +128,7 @@ fn show(seen: Seen) -> AnyView {
     let after = reviewed.is_some();
     let change = (!after).then(|| {
         let (id, digest) = (requests[0].id, requests[0].payload.digest);
-        view! { <PayloadCard shown=payload digest download=format!("/approvals/{id}/payload") /> }
+        view! { <BoundCard bound /> <PayloadCard shown=payload digest download=format!("/approvals/{id}/payload") /> }
     });
     // What was said about those that were refused is not lost: it stands in the form again, or to be copied.
     let said =

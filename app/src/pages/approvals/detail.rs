@@ -15,6 +15,7 @@ use crate::components::events::EventItem;
 use crate::components::payload::{PayloadCard, Reading, Shown, SinceCard, SinceShown, Turn, shared};
 use crate::components::plain_text::PlainText;
 use crate::components::requests::ask::RequestFacts;
+use crate::components::requests::bound::BoundCard;
 use crate::components::requests::byline::Byline;
 use crate::components::requests::changes::ChangesCard;
 use crate::components::requests::changes_requested::{ChangesRequested, changes_requested};
@@ -112,7 +113,7 @@ pub fn RequestPage() -> impl IntoView {
 fn show(data: RequestPageData) -> impl IntoView {
     let RequestPageData { detail, me, may_open, may_reevaluate, may_manage, moment, payload, since, beside, step_up } =
         data;
-    let Detail { request, payload: asked, changes, timeline, resubmissions, silent_since, .. } = detail;
+    let Detail { request, payload: asked, bound, earlier, changes, timeline, resubmissions, silent_since, .. } = detail;
     let id = request.id.to_string();
     let pending = request.state == StateName::Pending;
     let title = headline(&request);
@@ -212,6 +213,7 @@ fn show(data: RequestPageData) -> impl IntoView {
                 <div id="superseded" data-live="">{superseded.map(|newer| view! { <SupersededNotice newer /> })}</div>
                 {since.map(|since| view! { <SinceCard since /> })}
                 <ChangesCard changes />
+                <BoundCard bound earlier=earlier.map(|earlier| earlier.bound) />
                 <RequestedSession request=request.clone() payload=asked />
                 {if request.action == Action::BreakGlassInitiate {
                     view! { <Disclosure summary=t!(request.show_payload)>{card}</Disclosure> }.into_any()

@@ -53,7 +53,7 @@ pub async fn open_request(
     }
     let body = OpenBody {
         action,
-        target: TargetBody { project: Some(project), environment: Some(environment), cluster: Some(cluster) },
+        target: TargetBody::from_form(&project, &environment, &cluster),
         reason,
         payload: payload(&media_type, &text, &before)?,
         resubmission_of: resubmission_of.parse().ok(),

@@ -5,6 +5,7 @@ use super::texts::Text;
 use crate::gate::{Gate, violations};
 use crate::stub::Reply;
 use governance::Digest;
+use governance::payload::BoundInputs;
 use serde_json::{Value, json};
 use std::process::Child;
 use std::sync::Arc;
@@ -79,7 +80,9 @@ impl Outcome {
             }
             if asked.is("POST", "/requests") {
                 let body: Value = serde_json::from_str(&asked.body).unwrap();
-                request.digest = Digest::of(body["payload"]["text"].as_str().unwrap_or_default()).to_string();
+                let bound: Option<BoundInputs> = serde_json::from_value(body["bound"].clone()).unwrap();
+                let payload = Digest::of(body["payload"]["text"].as_str().unwrap_or_default());
+                request.digest = bound.unwrap_or_default().digest_with(payload).to_string();
             }
             if self == Self::ProxyTimeout && first {
                 if !asked.is_look() {

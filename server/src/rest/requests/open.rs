@@ -3,7 +3,7 @@
 use axum::Extension;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use governance::wire::requests::{OpenBody, RequestView};
+use governance::wire::requests::{NewRequestBody, RequestView};
 use service::{System, requests};
 use utoipa_axum::router::{OpenApiRouter, UtoipaMethodRouterExt};
 use utoipa_axum::routes;
@@ -24,9 +24,12 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// Requests a protected action. The answer says whether it's `allowed` or `pending`, and what each policy still needs.
 /// If governance checks fail, the answer is 422 with every violation. `tokenNotCoveredBy` names your active break-glass
 /// session if the request waits only because the session doesn't cover the API token in use. Needs `requests.open`.
+/// Freezing, unfreezing and deleting a project also need `resources.manage`.
 ///
-/// In a pipeline, `triggeredBy` says who started the job. They count as the requester then. Policies can block requests if
-/// no one knows who did, and do so for service accounts by default.
+/// In a pipeline, `triggeredBy` says who started the job. They count as the requester then. Policies can block requests
+/// if no one knows who did, and do so for service accounts by default.
+///
+/// An empty name in `target` counts as left out, but is refused if that would skip a policy or a freeze.
 #[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader), responses(
     (status = 201, description = "The request", body = RequestView),
     (status = 200, description = "The request that an earlier call with this Idempotency-Key opened", body = RequestView)))]
@@ -34,13 +37,14 @@ async fn open(
     State(system): State<System>,
     Authenticated(caller): Authenticated,
     key: IdempotencyKey,
-    Json(mut body): Json<OpenBody>,
+    Json(mut body): Json<NewRequestBody>,
 ) -> Result<Response, Problem> {
     // Jobs that different people started can continue with one request.
     let triggered_by = body.triggered_by.take();
     let key = key.of("requests", &body)?;
     body.triggered_by = triggered_by;
-    let opened = requests::open(&system, &caller, body, key.as_ref()).await?;
+    let (body, bound) = body.into_parts();
+    let opened = requests::open_bound(&system, &caller, body, &bound, key.as_ref()).await?;
     Ok(if opened.created {
         created(&format!("/requests/{}", opened.request.id), opened.request)
     } else {

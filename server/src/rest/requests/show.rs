@@ -5,6 +5,7 @@ use std::time::Duration;
 use axum::extract::State;
 use governance::StateName;
 use governance::ids::RequestId;
+use governance::payload::BoundInputs;
 use governance::wire::requests::{RequestView, WholePayload};
 use serde::Deserialize;
 use service::requests::LONGEST_WAIT;
@@ -19,7 +20,7 @@ use crate::rest::problem::Problem;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(show)).routes(routes!(payload))
+    OpenApiRouter::default().routes(routes!(show)).routes(routes!(payload)).routes(routes!(bound))
 }
 
 /// How long to wait, and for what.
@@ -77,5 +78,21 @@ async fn payload(
     Id(id): Id<RequestId>,
 ) -> Result<Json<WholePayload>, Problem> {
     let (_, payload) = requests::payload(&system, &caller, id).await?;
-    Ok(Json(payload.ok_or(Error::NotFound(t!(problems.payload)))?.into()))
+    let payload = WholePayload::from(payload.ok_or(Error::NotFound(t!(problems.payload)))?);
+    let digest = requests::bound_inputs(&system, &caller, id).await?.digest_with(payload.digest);
+    Ok(Json(WholePayload { digest, ..payload }))
+}
+
+/// Show a request's bound inputs
+///
+/// The files, folders and command line that its approval covers besides the payload. The object is empty if there are none.
+/// API tokens need the scope `requests.read`.
+#[utoipa::path(get, path = "/requests/{id}/bound", tag = "Requests",
+    responses((status = 200, description = "The bound inputs", body = BoundInputs)))]
+async fn bound(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<RequestId>,
+) -> Result<Json<BoundInputs>, Problem> {
+    Ok(Json(requests::bound_inputs(&system, &caller, id).await?))
 }

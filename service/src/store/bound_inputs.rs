@@ -1,0 +1,22 @@
+//! The files and command lines that approvals cover besides payloads.
+
+use super::entities::bound_inputs as rows;
+use super::{Tx, json};
+use crate::Error;
+use governance::ids::RequestId;
+use governance::payload::BoundInputs;
+use sea_orm::{EntityTrait, Set};
+
+/// Stores nothing for empty inputs.
+pub async fn insert(tx: &Tx, request: RequestId, bound: &BoundInputs) -> Result<(), Error> {
+    if !bound.is_empty() {
+        let row = rows::ActiveModel { request_id: Set(request.0), inputs: Set(json::write(bound)?) };
+        rows::Entity::insert(row).exec_without_returning(&**tx).await?;
+    }
+    Ok(())
+}
+
+pub async fn read(tx: &Tx, request: RequestId) -> Result<BoundInputs, Error> {
+    let row = rows::Entity::find_by_id(request.0).one(&**tx).await?;
+    row.map_or_else(|| Ok(BoundInputs::default()), |row| json::read(&row.inputs))
+}

@@ -6,7 +6,8 @@ mod typed;
 
 pub use crate::permission::Permission;
 pub use crate::requesters::Requesters;
-pub use accounts::{CodeHost, ServiceAccount};
+pub(crate) use accounts::starter_name;
+pub use accounts::{CodeHost, ServiceAccount, account_name};
 pub use delegation::Delegation;
 pub use typed::typed_list;
 

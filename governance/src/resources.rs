@@ -190,6 +190,11 @@ impl Directory {
         target.cluster.or_else(|| self.environment(target.environment?)?.cluster)
     }
 
+    /// Whether a target names the cluster that hosts its environment, which it could leave out.
+    pub fn names_host(&self, target: &Target) -> bool {
+        target.cluster.is_some() && target.cluster == self.cluster_of(&Target { cluster: None, ..*target })
+    }
+
     /// A target together with the cluster at which it stands, as events remember it.
     #[must_use]
     pub fn placed(&self, target: Target) -> Target {

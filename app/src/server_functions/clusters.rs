@@ -43,9 +43,10 @@ pub async fn update_cluster(
     #[server(default)] environment: String,
     #[server(default)] labels: String,
     #[server(default)] aliases: String,
+    #[server(default)] confirmed: String,
 ) -> Result<(), Refused> {
     let body = body(name, slug, environment, &labels, &aliases);
-    let cluster = clusters::update(&system()?, &caller().await?, id, body).await?;
+    let cluster = clusters::update_confirmed(&system()?, &caller().await?, id, body, confirmed.parse().ok()).await?;
     form::done(&format!("/settings/clusters/{id}"), &t!(clusters.saved, name = cluster.name));
     Ok(())
 }

@@ -44,10 +44,11 @@ pub async fn update_environment(
     #[server(default)] cluster: String,
     #[server(default)] labels: String,
     #[server(default)] aliases: String,
+    #[server(default)] confirmed: String,
 ) -> Result<(), Refused> {
     // An environment stays in its project.
     let body = body(String::new(), name, cluster, &labels, &aliases);
-    let saved = environments::update(&system()?, &caller().await?, id, body).await?;
+    let saved = environments::update_confirmed(&system()?, &caller().await?, id, body, confirmed.parse().ok()).await?;
     form::done(
         &format!("/settings/environments/{id}"),
         &t!(environments.saved, name = saved.name, warnings = gaps(&saved.name).await?),

@@ -4,11 +4,9 @@ use super::compare::alike;
 use super::coverage::Coverage;
 use super::finding::{PolicyFinding, PolicyFlaw};
 use super::implies::{Implied, Side, implies};
-use super::mentioned::Mentioned;
 use super::space::Space;
-use super::targets::{extended, targets};
 use crate::Timestamp;
-use crate::action::Action;
+use crate::action::Actions;
 use crate::evaluation::Looks;
 use crate::facts::Facts;
 use crate::names::{key, same};
@@ -40,14 +38,12 @@ pub fn findings_within(facts: &Facts, now: Timestamp, looks: &Looks) -> Vec<Poli
     let space = Space::new(templates, &bound, &facts.directory, facts.settings.timezone, now);
     let looked: Vec<Looked> = policies.into_iter().map(|policy| Looked::at(policy, &space, facts)).collect();
 
-    let any = Conditions::default();
-    let imaginary = extended(&Directory::default().with_actions(facts.directory.actions().clone()), &any, &any);
     let known = environment_names(&facts.directory);
     let labels = known_labels(&facts.directory);
     let mut all = Vec::new();
     for (index, one) in looked.iter().enumerate() {
-        all.extend(protects_nothing(one.policy, &imaginary));
-        all.extend(never_active(one, &space, facts, &imaginary));
+        all.extend(protects_nothing(one.policy, facts.directory.actions()));
+        all.extend(never_active(one, &space, facts));
         all.extend(unknown_environments(one.policy, &known, &facts.directory));
         all.extend(unknown_labels(one.policy, &labels));
         all.extend(unbound(one));
@@ -90,34 +86,35 @@ impl<'a> Looked<'a> {
     }
 }
 
-fn protects_nothing(policy: &Policy, imaginary: &Directory) -> Option<PolicyFinding> {
+fn protects_nothing(policy: &Policy, actions: &Actions) -> Option<PolicyFinding> {
     let template = &policy.template;
-    (!protects_something(template, imaginary)).then(|| {
-        let says = t!(analysis.protects_nothing, scope = template.scope);
-        PolicyFinding::new(PolicyFlaw::ProtectsNothing, policy, says, t!(analysis.protects_nothing_advice).to_owned())
+    let unconditional = Template { conditions: Conditions::default(), ..template.clone() };
+    if unconditional.can_never_apply(actions) {
+        let (says, advice) =
+            (t!(analysis.protects_nothing, scope = template.scope), t!(analysis.protects_nothing_advice));
+        return Some(PolicyFinding::new(PolicyFlaw::ProtectsNothing, policy, says, advice.to_owned()));
+    }
+    // "Every action in production" doesn't claim to protect deleting a project. Naming that action does.
+    let is_useless = template.can_never_apply(actions);
+    let excluded = actions.all().filter(|definition| {
+        (is_useless || template.actions.contains(&definition.action))
+            && unconditional.can_apply_to(definition)
+            && !template.can_apply_to(definition)
+    });
+    let names: Vec<&str> = excluded.map(|definition| &*definition.name).collect();
+    (!names.is_empty()).then(|| {
+        let flaw = if is_useless { PolicyFlaw::ProtectsNothing } else { PolicyFlaw::NeverActive };
+        let says = t!(analysis.conditions_exclude_actions, actions = names.join(", "));
+        PolicyFinding::new(flaw, policy, says, t!(analysis.conditions_exclude_actions_advice).to_owned())
     })
 }
 
-/// Whether there can be a request for one of its actions at its scope, in an organization that has
-/// one of everything.
-fn protects_something(template: &Template, imaginary: &Directory) -> bool {
-    let places = Place::all(template.scope, imaginary);
-    let protected = imaginary.actions().all().filter(|definition| template.protects(definition.action));
-    // Of many actions with the same kinds of target, one stands for all.
-    let kinds: BTreeMap<&[Scope], Action> =
-        protected.map(|definition| (&*definition.targets, definition.action)).collect();
-    targets(imaginary, &places, &Mentioned::default()).iter().any(|target| {
-        places.iter().any(|place| place.holds(target, imaginary))
-            && kinds.values().any(|action| imaginary.check(*action, target).is_ok())
-    })
-}
-
-fn never_active(one: &Looked, space: &Space, facts: &Facts, imaginary: &Directory) -> Option<PolicyFinding> {
+fn never_active(one: &Looked, space: &Space, facts: &Facts) -> Option<PolicyFinding> {
     let template = &one.policy.template;
     // The organization gets projects, environments and clusters later, and they are covered then.
     let later = one.places.contains(&Place::Organization);
     let active = later || one.places.is_empty() || space.first(&one.matches).is_some();
-    if active || !protects_something(template, imaginary) {
+    if active || template.can_never_apply(facts.directory.actions()) {
         return None;
     }
     let mut named: Vec<String> = one.places.iter().map(|place| place.name(&facts.directory)).collect();

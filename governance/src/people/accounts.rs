@@ -54,6 +54,28 @@ impl std::str::FromStr for CodeHost {
     }
 }
 
+/// Returns the name at a code host in `octocat`, `@octocat` or `https://github.com/octocat`.
+pub fn account_name(text: &str) -> &str {
+    let text = text.trim();
+    let path =
+        text.split_once("://").and_then(|(_, rest)| rest.split_once('/')).map(|(_, path)| path.trim_end_matches('/'));
+    path.filter(|path| !path.is_empty() && !path.contains('/')).unwrap_or(text).trim_start_matches('@')
+}
+
+/// Returns the plain spelling of who started a job: an email address, `github:octocat`, or a name without its host.
+pub(crate) fn starter_name(text: &str) -> String {
+    let text = lower(super::typed::address(text).unwrap_or(text).trim());
+    if let Some(user) = text.strip_suffix("@users.noreply.github.com") {
+        return format!("github:{}", user.rsplit('+').next().unwrap_or(user));
+    }
+    let at_host = CodeHost::ALL.into_iter().find_map(|host| {
+        let is_profile = text.starts_with(&format!("https://{}.com/", host.word()));
+        let name = if is_profile { &text } else { text.strip_prefix(host.word())?.strip_prefix(':')? };
+        Some(format!("{}:{}", host.word(), account_name(name)))
+    });
+    at_host.unwrap_or_else(|| text.trim_start_matches('@').to_owned())
+}
+
 impl Roster {
     /// The same with service accounts, and with the names of members at code hosts.
     #[must_use]
@@ -64,7 +86,7 @@ impl Roster {
     ) -> Self {
         self.everyone.accounts = accounts.into_iter().map(|account| (account.id, account)).collect();
         self.everyone.code_hosts =
-            names.into_iter().map(|(host, name, member)| ((host, lower(&name)), member)).collect();
+            names.into_iter().map(|(host, name, member)| ((host, lower(account_name(&name))), member)).collect();
         self
     }
 
@@ -108,13 +130,14 @@ impl Roster {
 
     /// The member with a name at a code host, active or not.
     pub fn member_at(&self, host: CodeHost, name: &str) -> Option<&Member> {
-        self.everyone.code_hosts.get(&(host, lower(name.trim()))).and_then(|id| self.member(*id))
+        self.everyone.code_hosts.get(&(host, lower(account_name(name)))).and_then(|id| self.member(*id))
     }
 
     /// The active member whom a pipeline means: by email address, by id, or by a name at a code host, with the host before it
-    /// (`github:octocat`) or without. Of several, separated by commas, the first that's known.
+    /// (`github:octocat`) or without. Of several, separated by commas, the first that's known. It also reads `Name <address>`,
+    /// `@octocat` and the link to a profile.
     pub fn who_started(&self, text: &str) -> Option<&Member> {
-        text.split(',').find_map(|name| self.who_is(name.trim()))
+        text.split(',').find_map(|name| self.who_is(name.trim()).or_else(|| self.who_is(&starter_name(name))))
     }
 
     /// The same for one name, whatever it contains: what an ID token says is no list. None where the name belongs to

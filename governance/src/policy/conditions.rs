@@ -251,6 +251,11 @@ impl Conditions {
             && (self.labels.is_empty() || self.labels.hold(&directory.labels_at(target)))
     }
 
+    /// Whether they ask for an environment's name or for labels.
+    pub fn limits_targets(&self) -> bool {
+        !self.environments.is_empty() || !self.labels.is_empty()
+    }
+
     /// Whether the environments among them hold for a target in the environment of that name, `None` where it has none.
     pub fn hold_in(&self, environment: Option<&str>) -> bool {
         self.environments.is_empty()

@@ -23,7 +23,7 @@ pub struct Loss {
 impl PolicySet {
     /// The policies that hold at a target as far as its place, its environment's name and its labels go, whatever
     /// the action and the time, and that are enforced there.
-    fn holding(&self, target: &Target, directory: &Directory) -> Vec<&Policy> {
+    pub(crate) fn holding(&self, target: &Target, directory: &Directory) -> Vec<&Policy> {
         let here = |binding: &Binding| binding.mode == Mode::Enforce && binding.place.holds(target, directory);
         let holds = |policy: &&Policy| {
             self.bindings_of(policy.id).any(here) && policy.template.conditions.hold_for(target, directory)
@@ -33,18 +33,29 @@ impl PolicySet {
 
     /// What a change of resources would take out of the policies that hold at guarded targets.
     pub fn lost(&self, before: &Directory, after: &Directory) -> Vec<Loss> {
-        let mut lost = Vec::new();
-        let stays = |target: &Target| target.environment.is_none_or(|id| after.environment(id).is_some());
-        let all = targets(before).chain(on_clusters(before)).filter(stays);
-        // Most targets are as before, and policies are looked at for the others alone.
-        let changed = all.filter(|target| Marks::of(target, before) != Marks::of(target, after));
-        for (target, held) in self.guarded(changed, before) {
-            let left: BTreeSet<TemplateId> = self.holding(&target, after).into_iter().map(|policy| policy.id).collect();
-            for policy in held.into_iter().filter(|policy| !left.contains(&policy.id)) {
-                lost.push(Loss { target: before.name(&target), policy: policy.template.name.clone() });
-            }
-        }
-        lost
+        let lost = self.guarded(changed_targets(before, after), before).flat_map(|(target, held)| {
+            self.no_longer_holding(held, &target, after).map(move |policy| (policy, target))
+        });
+        lost.map(|(policy, target)| Loss { target: before.name(&target), policy: policy.template.name.clone() })
+            .collect()
+    }
+
+    /// Each policy that a change of resources would take a target out of, guarded or not, with that target.
+    pub fn uncovered<'a>(&'a self, before: &Directory, after: &Directory) -> Vec<(&'a Policy, Target)> {
+        let lost = changed_targets(before, after).flat_map(|target| {
+            self.no_longer_holding(self.holding(&target, before), &target, after).map(move |policy| (policy, target))
+        });
+        lost.collect()
+    }
+
+    fn no_longer_holding<'a>(
+        &self,
+        held: Vec<&'a Policy>,
+        target: &Target,
+        after: &Directory,
+    ) -> impl Iterator<Item = &'a Policy> + use<'a> {
+        let left: BTreeSet<TemplateId> = self.holding(target, after).into_iter().map(|policy| policy.id).collect();
+        held.into_iter().filter(move |policy| !left.contains(&policy.id))
     }
 
     /// A policy that holds at a guarded target as one resource is in it, and not where another one takes its place: for a
@@ -73,8 +84,7 @@ impl PolicySet {
                 }
                 Place::Cluster(id) => Target { cluster: Some(id), ..target },
             };
-            let left: BTreeSet<TemplateId> = now.holding(&target, after).into_iter().map(|policy| policy.id).collect();
-            held.into_iter().find(|policy| !left.contains(&policy.id))
+            now.no_longer_holding(held, &target, after).next()
         })
     }
 
@@ -127,6 +137,13 @@ impl PolicySet {
             held.iter().any(guards).then_some((target, held))
         })
     }
+}
+
+/// The targets that bindings and conditions see differently after a change. Most targets stay as they are.
+fn changed_targets<'a>(before: &'a Directory, after: &'a Directory) -> impl Iterator<Item = Target> + 'a {
+    let stays = |target: &Target| target.environment.is_none_or(|id| after.environment(id).is_some());
+    let all = targets(before).chain(on_clusters(before)).filter(stays);
+    all.filter(|target| Marks::of(target, before) != Marks::of(target, after))
 }
 
 /// The targets of a kind that a request could name instead of this one: what holds it, or what stands in it.

@@ -2,6 +2,7 @@
 
 use super::Template;
 use crate::action::{Action, Actions, Definition};
+use crate::scope::Scope;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
@@ -13,6 +14,23 @@ impl Template {
     /// Whether it protects an action.
     pub fn protects(&self, action: Action) -> bool {
         if self.actions.is_empty() { !self.except_actions.contains(&action) } else { self.actions.contains(&action) }
+    }
+
+    /// Whether any request for the action could fall under it. Projects and the organization have no environment and no labels,
+    /// and bindings to clusters and environments don't cover them.
+    pub fn can_apply_to(&self, definition: &Definition) -> bool {
+        let reaches = |kind: &Scope| match kind {
+            Scope::Environment | Scope::Cluster => true,
+            Scope::Project | Scope::Organization => {
+                !self.conditions.limits_targets() && (self.scope == Scope::Organization || self.scope == *kind)
+            }
+        };
+        self.protects(definition.action) && definition.targets.iter().any(reaches)
+    }
+
+    /// Whether it can apply to none of the organization's actions.
+    pub fn can_never_apply(&self, actions: &Actions) -> bool {
+        !actions.all().any(|definition| self.can_apply_to(definition))
     }
 }
 

@@ -17,6 +17,9 @@ impl Template {
     pub fn sentence(&self, roster: &Roster, known: &Actions, organization_zone: Tz) -> String {
         let needs = if self.actions.is_empty() { t!(policy.needs_singular) } else { t!(policy.needs_plural) };
         let what = what(self, known);
+        if self.can_never_apply(known) && self.actions.iter().all(|action| known.definition(*action).is_some()) {
+            return t!(policy.never_applies, what);
+        }
         let approvals = self.approvals_in_words(roster);
         let when = when(&self.conditions, organization_zone);
         let requester = if self.requester_can_approve {

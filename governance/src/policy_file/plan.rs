@@ -63,7 +63,7 @@ pub struct Planned {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub fields: Vec<FieldChange>,
-    /// Whether protection becomes weaker or stronger. Absent if the policy isn't enforced.
+    /// Whether protection becomes weaker or stronger. Absent if the policy isn't enforced, or can't apply where it's bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub effect: Option<analysis::Change>,
     /// Example requests.
@@ -293,6 +293,14 @@ impl Scene<'_> {
             })
         };
         let template = known.or_else(created)?;
+        let saved = self.set.changes.iter().find_map(|change| match change {
+            Change::Save { policy: id, template, .. } if *id == policy => Some(template),
+            _ => None,
+        });
+        let protects_nothing = || {
+            analysis::protected_actions(saved.unwrap_or(template), &[*place].into(), &self.facts.directory).is_empty()
+        };
+        let effect = effect.filter(|effect| *effect != analysis::Change::Stronger || !protects_nothing());
         let places = vec![self.name(place)];
         Some(Planned { level: place.scope(), places, mode: Some(mode), effect, ..plain(verb, template) })
     }

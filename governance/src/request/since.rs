@@ -3,6 +3,7 @@
 use super::Request;
 use crate::ids::TemplateId;
 use crate::policy::{Matched, Mode};
+use crate::resources::Target;
 
 /// What differs between a request and the earlier one that it asks for again.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,9 +50,10 @@ impl Request {
             let name = matched.policy.template.name.clone();
             (was != is).then_some(PolicySince { policy, name, was, is })
         };
+        let placed = |request: &Self| Target { cluster: request.cluster, ..request.target };
         Since {
             action: self.action != earlier.action,
-            target: self.target != earlier.target,
+            target: self.target != earlier.target && placed(self) != placed(earlier),
             reason: self.reason != earlier.reason,
             payload: self.digest != earlier.digest,
             policies: self.matched.iter().chain(gone).filter_map(tell).collect(),

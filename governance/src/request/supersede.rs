@@ -1,7 +1,7 @@
 //! Newer requests that ask for the same (docs/rules.md, section 7).
 //!
 //! A request supersedes the older pending ones of its organization that have the same [`Request::aim`]:
-//! the same action on the same target (project, environment and cluster, by id). What was asked for
+//! the same action on the same target (by id, and whether or not it names the hosting cluster). What was asked for
 //! last is what is wanted, so approving an older one is asked about again, and nothing else of it
 //! changes: it can be rejected, cancelled and commented on like any other. What was approved before
 //! a newer one came stays approved, and can be claimed until the newer one runs.
@@ -24,6 +24,7 @@ use crate::Timestamp;
 use crate::event::{Actor, Happening};
 use crate::facts::{Facts, Superseding};
 use crate::refusal::Refusal;
+use crate::resources::Target;
 
 impl StateName {
     /// Whether a request in this state still stands for what its requester wants.
@@ -38,11 +39,16 @@ impl StateName {
 }
 
 impl Request {
+    /// The target in the spelling that is compared: without the cluster that hosts its environment.
+    fn canonical_target(&self) -> Target {
+        Target { cluster: self.target.cluster.filter(|_| !self.names_host), ..self.target }
+    }
+
     /// What it asks for, to be compared with other requests of its organization: equal texts ask for
     /// the same. `None` where it cannot be compared.
     pub fn aim(&self) -> Option<String> {
         let id = |id: Option<uuid::Uuid>| id.map_or_else(|| "-".to_owned(), |id| id.simple().to_string());
-        let target = &self.target;
+        let target = self.canonical_target();
         let places = [
             id(target.project.map(|project| project.0)),
             id(target.environment.map(|environment| environment.0)),

@@ -104,7 +104,8 @@ impl SimulationBody {
             .map_err(|error| keep(FieldErrors::one("action", error.to_string())));
         let target = self.target.resolve(&facts.directory).map_err(&mut keep);
         if let (Ok(action), Ok(target)) = (action, target) {
-            facts.directory.check(action, &target).unwrap_or_else(&mut keep);
+            let suits = facts.directory.check(action, &target);
+            suits.and_then(|()| self.target.check_empty_names(action, &target, facts)).unwrap_or_else(&mut keep);
         }
         let reason = check_text("reason", &self.reason).map_err(&mut keep);
         let payload = self.payload.map(PayloadBody::check).transpose().map_err(&mut keep);

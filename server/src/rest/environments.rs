@@ -98,7 +98,7 @@ async fn delete(
 /// Freeze an environment
 ///
 /// Blocks deployments until you unfreeze it. Policies can require approval for this. The body is optional. Needs
-/// `resources.manage`.
+/// `resources.manage` and `requests.open`.
 #[utoipa::path(post, path = "/environments/{id}/freeze", tag = "Environments", request_body = ReasonBody, responses(
     (status = 200, description = "Frozen", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -113,7 +113,7 @@ async fn freeze(
 
 /// Unfreeze an environment
 ///
-/// Policies can require approval for this. Needs `resources.manage`.
+/// Policies can require approval for this. Needs `resources.manage` and `requests.open`.
 #[utoipa::path(delete, path = "/environments/{id}/freeze", tag = "Environments", params(ReasonQuery), responses(
     (status = 200, description = "Unfrozen", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

@@ -3,17 +3,18 @@
 //! What could lead out of a policy needs `policies.manage` besides (see [`super`]).
 
 use super::naming::Naming;
-use super::{former, gates, reading, views};
+use super::uncovering::Consent;
+use super::{former, gates, reading, uncovering, views};
 use crate::store::events::About;
 use crate::store::idempotency::{Idempotency, once, recall, remember};
-use crate::store::{events, facts, organizations, resources};
+use crate::store::{events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ClusterId;
 use governance::labels::{self, Labels};
 use governance::resources::{Cluster, Directory};
 use governance::wire::directory::{ClusterBody, ClusterView};
-use governance::{FieldErrors, Permission, Place};
+use governance::{Digest, FieldErrors, Permission, Place};
 
 /// The clusters by slug.
 ///
@@ -56,9 +57,8 @@ async fn create_once(
     body: ClusterBody,
     key: Option<&Idempotency>,
 ) -> Result<ClusterView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
         let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
@@ -87,9 +87,32 @@ async fn create_once(
 /// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ClusterBody`], a missing permission,
 /// [`Error::Conflict`] where something would leave a guarded policy.
 pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
-    let tx = system.store.write().await?;
+    change(system, caller, id, body, Consent::Implied).await
+}
+
+/// Like [`update`], for pages, which ask before a target leaves a policy.
+///
+/// # Errors
+/// Also [`Error::Unconfirmed`], whose digest is the value for `confirmed`.
+pub async fn update_confirmed(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    body: ClusterBody,
+    confirmed: Option<Digest>,
+) -> Result<ClusterView, Error> {
+    change(system, caller, id, body, Consent::Required(confirmed)).await
+}
+
+async fn change(
+    system: &System,
+    caller: &Caller,
+    id: ClusterId,
+    body: ClusterBody,
+    consent: Consent,
+) -> Result<ClusterView, Error> {
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
     let Checked { cluster: after, aliases, labels } = checked(id, &body, &directory)?;
@@ -105,6 +128,12 @@ pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: Clust
     }
     if after.environment != before.environment || relabelled.is_some() {
         gates::keeps_its_gates(&tx, caller, &directory, &changed).await?;
+        if body.environment.is_none() {
+            let kept =
+                changed.clone().with_cluster(Cluster { environment: before.environment.clone(), ..after.clone() });
+            uncovering::check_left_out(&tx, caller, "environment", &kept, &changed).await?;
+        }
+        uncovering::check_consent(&tx, caller, &directory, &changed, consent).await?;
     }
     if after != *before || changed.aliases(place) != directory.aliases(place) {
         former::keeps_policies(&tx, caller, place, &directory, &changed).await?;
@@ -127,9 +156,8 @@ pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: Clust
 /// [`Error::NotFound`], [`Error::Conflict`] while it hosts environments or is bound, a missing
 /// permission.
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let cluster = directory.cluster(id).ok_or(Error::NotFound(t!(errors.cluster)))?;
     gates::cluster(&tx, caller, id).await?;

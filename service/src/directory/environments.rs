@@ -4,10 +4,11 @@
 //! stays in its project.
 
 use super::naming::Naming;
-use super::{former, gates, reading, views};
+use super::uncovering::Consent;
+use super::{former, gates, reading, uncovering, views};
 use crate::store::events::About;
 use crate::store::idempotency::{Idempotency, once, recall, remember};
-use crate::store::{events, facts, organizations, resources};
+use crate::store::{events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{EnvironmentId, ProjectId};
@@ -15,7 +16,7 @@ use governance::labels::{self, Labels};
 use governance::names::sort_key;
 use governance::resources::{Directory, Environment};
 use governance::wire::directory::{EnvironmentBody, EnvironmentView};
-use governance::{FieldErrors, Permission, Place};
+use governance::{Digest, FieldErrors, Permission, Place};
 
 /// The environments by project and name.
 ///
@@ -60,9 +61,8 @@ async fn create_once(
     body: EnvironmentBody,
     key: Option<&Idempotency>,
 ) -> Result<EnvironmentView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
         let environment = directory.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
@@ -97,9 +97,32 @@ pub async fn update(
     id: EnvironmentId,
     body: EnvironmentBody,
 ) -> Result<EnvironmentView, Error> {
-    let tx = system.store.write().await?;
+    change(system, caller, id, body, Consent::Implied).await
+}
+
+/// Like [`update`], for pages, which ask before a target leaves a policy.
+///
+/// # Errors
+/// Also [`Error::Unconfirmed`], whose digest is the value for `confirmed`.
+pub async fn update_confirmed(
+    system: &System,
+    caller: &Caller,
+    id: EnvironmentId,
+    body: EnvironmentBody,
+    confirmed: Option<Digest>,
+) -> Result<EnvironmentView, Error> {
+    change(system, caller, id, body, Consent::Required(confirmed)).await
+}
+
+async fn change(
+    system: &System,
+    caller: &Caller,
+    id: EnvironmentId,
+    body: EnvironmentBody,
+    consent: Consent,
+) -> Result<EnvironmentView, Error> {
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
     let Checked { environment: after, aliases, labels } = checked(id, Some(before), &body, &directory)?;
@@ -113,6 +136,11 @@ pub async fn update(
         gates::environment(&tx, caller, before, &directory).await?;
         gates::keeps_its_gates(&tx, caller, &directory, &changed).await?;
         former::keeps_policies(&tx, caller, place, &directory, &changed).await?;
+        if body.cluster.is_none() {
+            let kept = changed.clone().with_environment(Environment { cluster: before.cluster, ..after.clone() });
+            uncovering::check_left_out(&tx, caller, "cluster", &kept, &changed).await?;
+        }
+        uncovering::check_consent(&tx, caller, &directory, &changed, consent).await?;
         resources::update_environment(&tx, id, &after.name, after.cluster).await?;
         resources::set_aliases(&tx, place, changed.aliases(place)).await?;
         resources::set_labels(&tx, place, changed.labels(place)).await?;
@@ -135,9 +163,8 @@ pub async fn update(
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] while it is frozen or bound, a missing permission.
 pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Result<(), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let environment = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
     gates::environment(&tx, caller, environment, &directory).await?;

@@ -73,6 +73,25 @@ pub fn ConfirmImpact(
     })
 }
 
+/// In the form of an environment or cluster that came back because it would leave policies: those, and the box that confirms it.
+#[component]
+pub fn ConfirmUncovering(impact: Option<Impact>) -> impl IntoView {
+    impact.map(|impact| {
+        let (digest, title) = (impact.digest().to_string(), t!(impact.uncovers_title, count = impact.policies.len()));
+        let policies = impact.policies.into_iter();
+        let policies =
+            policies.map(|policy| (format!("/approval-policies/{}", policy.id), policy.name, policy.reasons));
+        let list = listed(t!(impact.uncovers_lead), policies.collect());
+        view! {
+            <Notice tone=Tone::Warn live=true title>
+                {list}
+                <p>{t!(impact.not_changed_yet)}</p>
+            </Notice>
+            <Checkbox name="confirmed" value=digest label=t!(impact.confirm_anyway) />
+        }
+    })
+}
+
 /// In a question before a step: what it would block, with the field that confirms it, and which approved requests it
 /// would reopen or expire. If it does none of that, it says so.
 #[component]

@@ -68,11 +68,7 @@ impl Fields {
 
     /// The target that is meant.
     pub fn target(&self) -> TargetBody {
-        TargetBody {
-            project: Some(self.project.clone()),
-            environment: Some(self.environment.clone()),
-            cluster: Some(self.cluster.clone()),
-        }
+        TargetBody::from_form(&self.project, &self.environment, &self.cluster)
     }
 }
 

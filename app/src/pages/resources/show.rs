@@ -33,7 +33,7 @@ fn body(shown: Shown) -> impl IntoView {
         let reason = if freeze.reason.is_empty() { t!(resources.no_reason).to_owned() } else { freeze.reason };
         view! {
             <Notice tone=Tone::Info icon=Glyph::Snowflake title=t!(resources.frozen_title)>
-                {rich!(resources.frozen_text, name = frozen_by.unwrap_or_default(), when = moment.distance(freeze.at), reason)}
+                {rich!(resources.frozen_text, name = frozen_by.unwrap_or_default(), when = moment.ago(freeze.at), reason)}
             </Notice>
         }
     });

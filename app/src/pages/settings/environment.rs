@@ -9,6 +9,7 @@ use service::directory::{clusters, environments, members};
 use words::view;
 
 use crate::components::policies::WaitingChange;
+use crate::components::settings::ConfirmUncovering;
 use crate::components::settings::{
     Destructive, ENVIRONMENT_LABELS, EnvironmentFields, FreezeCard, Section, SettingsFrame, labels_in_words,
 };
@@ -139,6 +140,7 @@ fn EditEnvironment(
                     cluster
                     clusters
                 />
+                <ConfirmUncovering impact=form.impact() />
                 <div class="actions"><Button>{t!(environments.save)}</Button></div>
             </Form>
         </Card>

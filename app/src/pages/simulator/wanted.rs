@@ -99,11 +99,7 @@ impl Wanted {
         Ok(SimulationBody {
             actor: given(&self.actor),
             action: self.action.clone(),
-            target: TargetBody {
-                project: given(&self.project),
-                environment: given(&self.environment),
-                cluster: given(&self.cluster),
-            },
+            target: TargetBody::from_form(&self.project, &self.environment, &self.cluster),
             reason: self.reason.clone(),
             at: given(&self.at).map(|at| instant(&at, zone)).transpose()?,
             payload: None,

@@ -70,7 +70,7 @@ pub async fn foresee_request(
         return Ok(html(|| view! { <ForeseeAnswer answer=None /> }));
     }
     let known = service::actions::known(&system()?, &caller().await?).await?;
-    let target = TargetBody { project: Some(project), environment: Some(environment), cluster: Some(cluster) };
+    let target = TargetBody::from_form(&project, &environment, &cluster);
     let answer = Some(foreseen(&action, &target, &reason).await);
     Ok(html(move || {
         provide_context(known);

@@ -10,6 +10,7 @@ use service::directory::{clusters, environments};
 use words::view;
 
 use super::LABELS;
+use crate::components::settings::ConfirmUncovering;
 use crate::components::settings::executors::{Executing, ExecutionSection};
 use crate::components::settings::{Chips, ClusterFields, Destructive, Section, SettingsFrame, labels_in_words};
 use crate::form::Typed;
@@ -92,6 +93,7 @@ fn EditCluster(cluster: ClusterView) -> impl IntoView {
                 <ErrorSummary errors=form.problems(&LABELS) />
                 <input type="hidden" name="id" value=id />
                 <ClusterFields form stored />
+                <ConfirmUncovering impact=form.impact() />
                 <div class="actions"><Button variant=Variant::Primary>{t!(clusters.save)}</Button></div>
             </Form>
         </Card>

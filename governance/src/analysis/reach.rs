@@ -1,0 +1,24 @@
+//! The actions that a bound policy really protects.
+
+use super::mentioned::Mentioned;
+use super::targets::targets;
+use crate::action::Action;
+use crate::policy::{Place, Template};
+use crate::resources::Directory;
+use std::collections::BTreeSet;
+
+/// Returns the actions for which a request can fall under the policy at one of these places. A binding to the organization also
+/// counts for resources that don't exist yet.
+pub fn protected_actions(template: &Template, places: &BTreeSet<Place>, directory: &Directory) -> BTreeSet<Action> {
+    let possible = directory.actions().all().filter(|definition| template.can_apply_to(definition));
+    let possible = possible.map(|definition| definition.action);
+    if places.contains(&Place::Organization) {
+        return possible.collect();
+    }
+    let mut covered = targets(directory, places, &Mentioned::by([&template.conditions]));
+    covered.retain(|target| {
+        Place::of(target, directory).any(|place| places.contains(&place))
+            && template.conditions.hold_for(target, directory)
+    });
+    possible.filter(|action| covered.iter().any(|target| directory.check(*action, target).is_ok())).collect()
+}

@@ -1,0 +1,68 @@
+//! Names of a target that were sent empty (docs/rules.md, section 2). An unset variable must not widen a target past a policy or
+//! a freeze, but some clients send empty fields for names that they don't have.
+
+use crate::action::Action;
+use crate::facts::Facts;
+use crate::fields::FieldErrors;
+use crate::resources::{Directory, Target};
+use std::iter::once;
+
+/// The names that were sent, but empty.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct EmptyNames {
+    pub project: bool,
+    pub environment: bool,
+    pub cluster: bool,
+}
+
+impl EmptyNames {
+    /// Refuses the request if filling in the empty names could give a target with a policy or a freeze that `target` lacks. A
+    /// policy counts at any hour, so that the answer doesn't change with the time.
+    pub(crate) fn check(self, action: Action, target: &Target, facts: &Facts) -> Result<(), FieldErrors> {
+        let Facts { directory, policies, .. } = facts;
+        let protecting = |target: &Target| {
+            policies.holding(target, directory).into_iter().filter(|one| one.template.protects(action))
+        };
+        let narrower = self.completions(*target, directory).filter(|other| other != target);
+        for other in narrower.filter(|other| directory.check(action, other).is_ok()) {
+            let name = || directory.name(&other);
+            let is_frozen = other.environment != target.environment
+                && directory.freeze(&other).is_some()
+                && directory.actions().definition(action).is_some_and(|definition| definition.blocked_by_freeze);
+            let message = match protecting(&other).find(|policy| protecting(target).all(|own| own.id != policy.id)) {
+                Some(policy) => t!(resources.empty_name_skips_policy, policy = policy.template.name, target = name()),
+                None if is_frozen => t!(resources.empty_name_skips_freeze, target = name()),
+                None => continue,
+            };
+            let mut errors = FieldErrors::default();
+            for (field, was_filled_in) in [
+                ("target.project", self.project && other.project != target.project),
+                ("target.environment", other.environment != target.environment),
+                ("target.cluster", other.cluster != target.cluster),
+            ] {
+                if was_filled_in {
+                    errors.add(field, message.clone());
+                }
+            }
+            return Err(errors);
+        }
+        Ok(())
+    }
+
+    /// All targets that other names in place of the empty ones could give.
+    fn completions(self, target: Target, directory: &Directory) -> impl Iterator<Item = Target> {
+        let any_project = self.project && target.project.is_none();
+        let projects = directory.projects().take_while(move |_| any_project);
+        let projects = projects.map(move |project| Target { project: Some(project.id), ..target });
+        let environments = (directory.environments().take_while(move |_| self.environment))
+            .filter(move |environment| any_project || target.project == Some(environment.project))
+            .map(move |environment| Target { cluster: target.cluster, ..Target::of(environment) });
+        let without_cluster = once(target).chain(environments).chain(projects);
+        let on_clusters = without_cluster.clone().flat_map(move |place| {
+            let is_open = self.cluster && directory.cluster_of(&place).is_none();
+            let clusters = directory.clusters().take_while(move |_| is_open);
+            clusters.map(move |cluster| Target { cluster: Some(cluster.id), ..place })
+        });
+        without_cluster.chain(on_clusters)
+    }
+}

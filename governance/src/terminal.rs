@@ -5,6 +5,8 @@ use std::borrow::Cow;
 /// The longest code that is understood, in bytes.
 const CODE_MOST: usize = 64;
 
+const ERASE_TO_END: &str = "\u{1b}[K";
+
 /// A colour, as terminals name it. Black and white are the colour of text and have no name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Colour {
@@ -25,14 +27,16 @@ pub struct Ink {
 }
 
 /// The length of the code that a text begins with, in bytes, where it changes nothing but how the text after it looks
-/// (`ESC [ … m`, and `ESC ( B`, which `tput` writes with it). What erases or moves the cursor is none.
+/// (`ESC [ … m`, and `ESC ( B`, which `tput` writes with it). What erases or moves the cursor is none, except for the
+/// `ESC [ K` right after a colour, with which `grep` and `gcc` paint the rest of the line.
 pub fn code(text: &str) -> Option<usize> {
     if text.starts_with("\u{1b}(B") {
         return Some(3);
     }
     let numbers = text.strip_prefix("\u{1b}[")?;
     let length = numbers.bytes().take(CODE_MOST).position(|byte| !matches!(byte, b'0'..=b'9' | b';' | b':'))?;
-    numbers[length..].starts_with('m').then_some(length + 3)
+    let rest = numbers[length..].strip_prefix('m')?;
+    Some(text.len() - rest.strip_prefix(ERASE_TO_END).unwrap_or(rest).len())
 }
 
 /// A text without its codes for colours.
@@ -80,6 +84,7 @@ impl Ink {
     /// After this code.
     #[must_use]
     pub fn after(self, code: &str) -> Self {
+        let code = code.strip_suffix(ERASE_TO_END).unwrap_or(code);
         let Some(numbers) = code.strip_prefix("\u{1b}[").and_then(|rest| rest.strip_suffix('m')) else { return self };
         let mut numbers = numbers.split([';', ':']).map(|number| number.parse().unwrap_or(0));
         let mut ink = self;
@@ -151,6 +156,13 @@ fn mixed(numbers: &mut impl Iterator<Item = u16>) -> Option<Colour> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_colours_of_grep_are_understood() {
+        let line = "\u{1b}[01;31m\u{1b}[Kerror\u{1b}[m\u{1b}[K: full";
+        assert_eq!(uncoloured(line), "error: full");
+        assert_eq!(Ink::default().through("\u{1b}[01;31m\u{1b}[K"), Ink { colour: Some(Colour::Red), bold: true });
+    }
 
     #[test]
     fn codes_for_colours_are_told_from_those_that_erase_or_move() {

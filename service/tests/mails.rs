@@ -12,11 +12,13 @@ use governance::policy::draft::{ApproversBody, QuorumBody};
 use governance::policy::reminders::RemindersBody;
 use governance::request::Verdict;
 use governance::samples::production_gate_body;
+use governance::wire::directory::MessageSettings;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use governance::wire::policies::BindBody;
 use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, ResultStatus, ReviewBody, TargetBody};
 use messages::mail::{MOST_ATTEMPTS, Outcome};
 use sea_orm::ConnectionTrait;
+use service::directory::message_settings;
 use service::mail::sending::{self, Parcel};
 use service::notifications::{open_request, preferences, set_preferences};
 use service::store::{Store, mails};
@@ -173,8 +175,24 @@ async fn what_changes_is_mailed_but_for_secrets() {
     };
     open_with(&world, &cast.el, Some(payload)).await;
     let text = due(&world).await.remove(0).letter.text;
-    let says = "\nChanges:      replicas 3 → 5\n              apiToken •••••••• → ••••••••\n";
+    let says = "\nChanges:      replicas 3 → 5\n              apiToken changed\n";
     assert!(text.contains(says), "{text}");
+}
+
+#[tokio::test]
+async fn an_organization_can_turn_the_summary_of_changes_off() {
+    let (world, cast) = mailing().await;
+    let (system, off) = (&world.system, MessageSettings { show_changes: false });
+    assert!(message_settings::change(system, &cast.el, off).await.is_err());
+    message_settings::change(system, &cast.di, off).await.unwrap();
+    let chat = serde_json::json!({ "name": "#ops", "format": "slack", "url": "https://chat.example.com/x", "events": ["request.opened"] });
+    service::webhooks::create(system, &cast.di, serde_json::from_value(chat).unwrap(), None).await.unwrap();
+    let payload = serde_json::json!({ "json": { "replicas": 5 }, "before": { "replicas": 3 } });
+    open_with(&world, &cast.el, Some(serde_json::from_str(&payload.to_string()).unwrap())).await;
+    let message = service::webhooks::sending::take(system, &[]).await.unwrap().remove(0).body;
+    for text in [due(&world).await.remove(0).letter.text, message] {
+        assert!(text.contains("approval") && !text.contains("replicas"), "{text}");
+    }
 }
 
 #[tokio::test]

@@ -58,3 +58,16 @@ pub async fn set_retention(
     form::done("/settings/organization", t!(organization.retention_saved));
     Ok(())
 }
+
+/// Turns summaries of payloads in emails and chat messages on or off.
+#[server(endpoint = "organization/set-messages")]
+pub async fn set_message_settings(
+    #[server(default)]
+    #[server(rename = "showChanges")]
+    show_changes: String,
+) -> Result<(), Refused> {
+    let settings = governance::wire::directory::MessageSettings { show_changes: show_changes == "true" };
+    service::directory::message_settings::change(&system()?, &caller().await?, settings).await?;
+    form::done("/settings/organization", t!(organization.saved));
+    Ok(())
+}

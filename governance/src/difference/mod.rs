@@ -8,7 +8,7 @@
 //! | [`compare()`], [`patch`] | the lines of two texts beside each other; a text that is a difference itself |
 //! | [`marks()`] | which words of a changed line differ |
 //! | [`secrets()`] | what is hidden until somebody asks for it |
-//! | [`telling_changes`] | the few changes that tell most |
+//! | [`telling_changes`] | a summary without secrets, for email and chat |
 
 mod compare;
 mod language;
@@ -18,11 +18,12 @@ mod marks;
 mod pairs;
 pub mod patch;
 mod secrets;
-mod telling;
+mod summary;
+mod terraform;
 
 pub use compare::{Row, Rows, Side, Texts, compare};
 pub use language::{Language, quoted};
 pub use layout::{laid_out, laid_out_alike};
 pub use marks::marks;
 pub use secrets::{DOTS, on_line, secrets};
-pub use telling::telling_changes;
+pub use summary::telling_changes;

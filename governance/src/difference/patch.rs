@@ -52,6 +52,10 @@ fn unified(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
 /// What helm writes: headings, and below them whole objects, each line with a sign. Or what `diff` writes by itself:
 /// `12c12`, then the old lines behind `<` and the new ones behind `>`.
 fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
+    // The signs of a Terraform plan are indented, and `-/+` isn't a removed line.
+    if super::terraform::totals(&crate::terminal::uncoloured(text)).next().is_some() {
+        return None;
+    }
     let headed = |line: &str| {
         let says = ["has changed", "has been added", "has been removed", "changed ownership"];
         line.ends_with(':') && says.iter().any(|says| line.contains(says))

@@ -1,9 +1,9 @@
 //! `/organization`: the caller's own.
 
 use axum::extract::State;
-use governance::wire::directory::{OrganizationBody, OrganizationView};
+use governance::wire::directory::{MessageSettings, OrganizationBody, OrganizationView};
 use service::System;
-use service::directory::organization;
+use service::directory::{message_settings, organization};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -12,7 +12,9 @@ use super::problem::Problem;
 use crate::state::AppState;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
-    OpenApiRouter::default().routes(routes!(show, update))
+    OpenApiRouter::default()
+        .routes(routes!(show, update))
+        .routes(routes!(show_message_settings, change_message_settings))
 }
 
 /// Show the organization
@@ -36,4 +38,27 @@ async fn update(
     Json(body): Json<OrganizationBody>,
 ) -> Result<Json<OrganizationView>, Problem> {
     Ok(Json(organization::update(&system, &caller, body).await?))
+}
+
+/// Show what emails and chat messages say
+#[utoipa::path(get, path = "/message-settings", tag = "Organization",
+    responses((status = 200, description = "The settings", body = MessageSettings)))]
+async fn show_message_settings(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+) -> Result<Json<MessageSettings>, Problem> {
+    Ok(Json(message_settings::show(&system, &caller).await?))
+}
+
+/// Change what emails and chat messages say
+///
+/// Needs `organization.manage`.
+#[utoipa::path(put, path = "/message-settings", tag = "Organization",
+    responses((status = 200, description = "The changed settings", body = MessageSettings)))]
+async fn change_message_settings(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Json(body): Json<MessageSettings>,
+) -> Result<Json<MessageSettings>, Problem> {
+    Ok(Json(message_settings::change(&system, &caller, body).await?))
 }

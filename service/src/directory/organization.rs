@@ -36,10 +36,9 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
         break_glass: Limits::default(),
     };
 
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     errors.or(())?;
-    organizations::lock(&tx, caller.organization).await?;
     let before = organizations::show(&tx, caller.organization).await?;
     settings.superseding = body.superseding.unwrap_or(before.superseding);
     if settings.timezone.name() != before.timezone {

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use governance::Payload;
 use governance::difference::{Language, Rows, compare, laid_out, laid_out_alike, on_line, patch, secrets};
-use governance::terminal::Ink;
+use governance::terminal::{Ink, uncoloured};
 
 use super::drawer::Drawer;
 use super::entries::{Entry, entries};
@@ -126,8 +126,10 @@ impl Shown {
         };
         let laid_out = laid_out.filter(|laid_out| laid_out.trim_end() != text.trim_end());
         let strict = language != Language::Patch;
+        // A diff gets the page's own colours.
+        let plain = uncoloured(text);
         let patch = match (&before, language) {
-            (None, Language::Patch | Language::Text) if !many(text) => patch::parse(text, strict),
+            (None, Language::Patch | Language::Text) if !many(text) => patch::parse(&plain, strict),
             _ => None,
         };
         let mut views = match (&before, &patch) {
@@ -155,11 +157,11 @@ impl Shown {
         match (empty.reading.view, before, patch) {
             (View::Changes | View::Split, Some(before), _) => empty.comparing(before, text, language),
             (View::Changes | View::Split, None, Some(rows)) => {
-                empty.with_rows(&Rows::Patch(rows), [Vec::new(), secrets(text, Language::Patch)])
+                empty.with_rows(&Rows::Patch(rows), [Vec::new(), secrets(&plain, Language::Patch)])
             }
             (View::Sent, ..) => empty.with_lines(text, Language::Text, &secrets(text, read_as)),
             _ => {
-                let text = laid_out.as_deref().unwrap_or(text);
+                let text = laid_out.as_deref().unwrap_or(if read_as == Language::Patch { &plain } else { text });
                 empty.with_lines(text, language, &secrets(text, read_as))
             }
         }

@@ -8,6 +8,7 @@ use service::{break_glass, retention};
 use words::view;
 
 use crate::components::break_glass::{LimitsCard, LimitsForm};
+use crate::components::settings::{MessagesCard, MessagesForm};
 use crate::components::settings::{RetentionCard, RetentionForm, Section, SettingsFrame};
 use crate::components::zones::ZoneList;
 use crate::form::Typed;
@@ -30,16 +31,17 @@ pub fn OrganizationPage() -> impl IntoView {
             let organization = organization::show(&system()?, &viewer.caller).await?;
             let limits = break_glass::limits(&system()?, &viewer.caller).await?;
             let retention = retention::show(&system()?, &viewer.caller).await?;
-            Ok::<_, Refused>((viewer, organization, limits, retention))
+            let messages = service::directory::message_settings::show(&system()?, &viewer.caller).await?;
+            Ok::<_, Refused>((viewer, organization, limits, retention, messages))
         },
-        |(viewer, organization, limits, retention)| {
+        |(viewer, organization, limits, retention, messages)| {
             let gates = format!("/resources/organization/{}", organization.id);
             let actions =
                 view! { <LinkButton href=gates icon=Glyph::ShieldCheck>{t!(settings.view_policies)}</LinkButton> };
             let content = if viewer.may(Permission::OrganizationManage) {
-                view! { <EditOrganization organization /> <LimitsForm limits /> <RetentionForm retention /> }.into_any()
+                view! { <EditOrganization organization /> <LimitsForm limits /> <RetentionForm retention /> <MessagesForm messages /> }.into_any()
             } else {
-                view! { <OrganizationFacts organization /> <LimitsCard limits /> <RetentionCard retention /> }
+                view! { <OrganizationFacts organization /> <LimitsCard limits /> <RetentionCard retention /> <MessagesCard messages /> }
                     .into_any()
             };
             view! {

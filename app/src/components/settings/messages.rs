@@ -1,0 +1,39 @@
+//! What the organization's emails and chat messages say.
+
+use governance::wire::directory::MessageSettings;
+use leptos::prelude::*;
+use words::view;
+
+use crate::form::{self, Typed};
+use crate::kit::{Button, Card, Checkbox, ErrorSummary, Fact, Facts, Form, Variant};
+use crate::server_functions::organization::SetMessageSettings;
+
+/// The settings, for members who can't change them.
+#[component]
+pub fn MessagesCard(messages: MessageSettings) -> impl IntoView {
+    let state = if messages.show_changes { t!(organization.changes_shown) } else { t!(organization.changes_hidden) };
+    view! {
+        <Card title=t!(organization.messages_title)>
+            <Facts><Fact term=t!(organization.changes_term)>{state}</Fact></Facts>
+        </Card>
+    }
+}
+
+#[component]
+pub fn MessagesForm(messages: MessageSettings) -> impl IntoView {
+    let form = Typed::new(form::of::<SetMessageSettings>());
+    view! {
+        <Card title=t!(organization.messages_title) id="messages">
+            <Form action={form::action::<SetMessageSettings>()}>
+                <ErrorSummary errors=form.problems(&[]) />
+                <Checkbox
+                    name="showChanges"
+                    label=t!(organization.changes_label)
+                    hint=t!(organization.changes_hint)
+                    checked=form.chosen("showChanges", "true", messages.show_changes)
+                />
+                <div class="actions"><Button variant=Variant::Primary>{t!(organization.save_messages)}</Button></div>
+            </Form>
+        </Card>
+    }
+}

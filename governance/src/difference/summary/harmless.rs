@@ -1,0 +1,129 @@
+//! The names and values that may leave Countersign by email or chat. No list of secrets is ever complete, so these are lists of
+//! what is known to be harmless, and everything else is withheld.
+
+const MAX_NAME_BYTES: usize = 80;
+const MAX_WORD_BYTES: usize = 15;
+const MAX_IMAGE_BYTES: usize = 255;
+
+/// Any number of up to this many digits is shown. A longer one could be a PIN, so its key must name a quantity.
+const MAX_UNEXPLAINED_DIGITS: usize = 3;
+const MAX_QUANTITY_DIGITS: usize = 12;
+
+/// Shown under any key, because they can't be a secret.
+const SWITCHES: &str = "true false yes no on off null none read write enabled disabled * [] {}";
+/// Shown outside of secrets.
+const KEYWORDS: &str = "allow deny always never ifnotpresent clusterip nodeport loadbalancer get list watch create update patch \
+    delete debug info warn error 0.0.0.0/0 ::/0";
+const UNITS: &str = "% m k ki mi gi ti g kb mb gb ms s h d";
+const QUANTITIES: &str = "port replica size limit timeout max min count second milli millisecond byte memory cpu ttl rate interval capacity \
+    storage version weight percent threshold retention duration delay period worker connection";
+/// Parts of names under which no number, version or image is shown.
+const SECRET_PARTS: &str =
+    "pass pwd pw secret token key pin auth cred cert salt otp cvv cvc code seed private sensitive";
+
+fn is_listed(list: &str, word: &str) -> bool {
+    list.split_whitespace().any(|listed| listed.eq_ignore_ascii_case(word))
+}
+
+fn has_part(list: &str, name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    list.split_whitespace().any(|part| name.contains(part))
+}
+
+/// Whether a text reads like the name of a setting, and not like a token or base64.
+pub(super) fn is_name(text: &str) -> bool {
+    let is_word = |word: &str| {
+        let changes = |from: fn(&u8) -> bool, to: fn(&u8) -> bool| {
+            word.as_bytes().windows(2).filter(|pair| from(&pair[0]) && to(&pair[1])).count()
+        };
+        let humps = changes(u8::is_ascii_lowercase, u8::is_ascii_uppercase);
+        word.bytes().all(|byte| byte.is_ascii_alphanumeric())
+            && changes(u8::is_ascii_alphabetic, u8::is_ascii_digit) <= 1
+            && word.bytes().filter(u8::is_ascii_digit).count() <= MAX_UNEXPLAINED_DIGITS
+            && (humps <= 1 || humps * 4 <= word.len())
+    };
+    text.len() <= MAX_NAME_BYTES
+        && text.contains(|character: char| character.is_ascii_alphabetic())
+        && text.split(['.', '_', '-', '/']).all(is_word)
+        && words(text).all(|word| word.len() <= MAX_WORD_BYTES)
+}
+
+/// Whether the keys below this one can be secrets themselves.
+pub(super) fn lists_secrets(name: &str) -> bool {
+    words(name).last().is_some_and(|word| is_listed("keys tokens passwords secrets credentials", word))
+}
+
+/// Whether values under this key, or in a list item with this name, can be secrets.
+pub(super) fn may_hold_secrets(name: &str) -> bool {
+    matches!(name, "data" | "stringData" | "binaryData") || has_part(SECRET_PARTS, name)
+}
+
+pub(super) fn is_switch(value: &str) -> bool {
+    value.is_empty() || is_listed(SWITCHES, value)
+}
+
+/// Whether a value that isn't part of a secret can be shown under this name.
+pub(super) fn is_harmless(name: &str, value: &str) -> bool {
+    let lowered = name.to_ascii_lowercase();
+    let names_release = ["tag", "version", "revision"].iter().any(|end| lowered.ends_with(end));
+    is_listed(KEYWORDS, value)
+        || is_quantity(name, value)
+        || is_version(value)
+        || is_image_key(name) && is_image(value)
+        || names_release && is_tag(value)
+}
+
+pub(super) fn is_image_key(key: &str) -> bool {
+    key.to_ascii_lowercase().ends_with("image")
+}
+
+/// `5`, `0.25`, `500m` or `128Mi`.
+fn is_quantity(name: &str, value: &str) -> bool {
+    let number = value.trim_end_matches(|character: char| character.is_ascii_alphabetic() || character == '%');
+    let unit = &value[number.len()..];
+    let is_explained = !unit.is_empty() || names_quantity(name);
+    let max_digits = if is_explained { MAX_QUANTITY_DIGITS } else { MAX_UNEXPLAINED_DIGITS };
+    let digits = number.strip_prefix('-').unwrap_or(number).replacen('.', "", 1);
+    is_digits(&digits, max_digits) && (unit.is_empty() || is_listed(UNITS, unit))
+}
+
+/// Whole words count, so that `admin` isn't a minimum.
+fn names_quantity(name: &str) -> bool {
+    words(name).any(|word| is_listed(QUANTITIES, word) || is_listed(QUANTITIES, word.trim_end_matches(['s', 'S'])))
+}
+
+/// Splits `maxOpen_FILES` into `max`, `Open` and `FILES`.
+fn words(name: &str) -> impl Iterator<Item = &str> {
+    let is_one_word = |last: &u8, next: &u8| {
+        last.is_ascii_alphabetic()
+            && (next.is_ascii_lowercase() || last.is_ascii_uppercase() && next.is_ascii_uppercase())
+    };
+    name.as_bytes().chunk_by(is_one_word).filter_map(|word| std::str::from_utf8(word).ok())
+}
+
+/// `1.4.2`, `v1.4` or `2.0.0-rc.1`.
+fn is_version(value: &str) -> bool {
+    let (release, suffix) = value.split_once('-').unwrap_or((value, "rc"));
+    let parts: Vec<&str> = release.strip_prefix('v').unwrap_or(release).split('.').collect();
+    let stage = suffix.trim_end_matches(|character: char| character.is_ascii_digit()).trim_end_matches('.');
+    (parts.len() == 3 || parts.len() == 2 && release.starts_with('v'))
+        && parts.iter().all(|part| is_digits(part, 4))
+        && is_listed("rc alpha beta snapshot", stage)
+        && suffix.len() <= stage.len() + 1 + MAX_UNEXPLAINED_DIGITS
+}
+
+/// `registry.example:5000/api:1.4.2`, perhaps with a digest. A user and a password before the registry don't fit.
+fn is_image(value: &str) -> bool {
+    let name = value.split_once("@sha256:").filter(|(_, digest)| is_tag(digest)).map_or(value, |(name, _)| name);
+    let repository = name.rsplit_once(':').filter(|(_, tag)| is_tag(tag)).map_or(name, |(repository, _)| repository);
+    value.len() <= MAX_IMAGE_BYTES
+        && repository.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"._-/:".contains(&byte))
+}
+
+fn is_tag(value: &str) -> bool {
+    (1..=64).contains(&value.len()) && value.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-+".contains(&byte))
+}
+
+fn is_digits(text: &str, max: usize) -> bool {
+    (1..=max).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
+}

@@ -1,0 +1,141 @@
+//! The key, value and parents of each line of a text, read from its indentation. It suits YAML, indented JSON and `KEY=value`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::harmless::is_name;
+use crate::difference::compare::Side;
+
+/// A line of a text.
+#[derive(Debug)]
+pub(super) struct Entry<'a> {
+    /// The line without its indentation, its list marker and its trailing comma.
+    pub text: &'a str,
+    pub key: Option<&'a str>,
+    /// All of `text` if there is no key. It keeps its quotes.
+    pub value: &'a str,
+    pub is_item: bool,
+    /// Whether it's part of a text that spans lines, in which nothing is a key.
+    pub is_in_text: bool,
+    /// Whether other lines hold its value.
+    pub has_children: bool,
+    /// The entry whose key it belongs to.
+    parent: Option<usize>,
+    /// The first entry of the list item that it's a direct part of.
+    item: Option<usize>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Outline<'a> {
+    entries: Vec<Entry<'a>>,
+    /// Entries by where their lines start in the text.
+    by_start: BTreeMap<usize, usize>,
+    /// The `name` of list items, by their first entries.
+    item_names: BTreeMap<usize, &'a str>,
+}
+
+/// A key or list item that following lines can belong to.
+struct Open {
+    indent: usize,
+    entry: usize,
+    is_item: bool,
+}
+
+impl<'a> Outline<'a> {
+    /// `None` among the lines marks a gap, after which the parents are unknown.
+    pub(super) fn read(lines: impl Iterator<Item = Option<Side<'a>>>) -> Self {
+        let (mut outline, mut open) = (Self::default(), Vec::new());
+        for line in lines {
+            match line {
+                Some(line) if !line.text.trim().is_empty() => outline.add(&line, &mut open),
+                Some(_) => {}
+                None => open.clear(),
+            }
+        }
+        outline
+    }
+
+    fn add(&mut self, line: &Side<'a>, open: &mut Vec<Open>) {
+        let index = self.entries.len();
+        let mut text = line.text.trim();
+        let indent = line.text.len() - line.text.trim_start().len();
+        let is_item = text == "-" || text.starts_with("- ");
+        // YAML allows the items of a list at the indentation of its key.
+        let contains = |outer: &Open| outer.indent < indent || outer.indent == indent && is_item && !outer.is_item;
+        while open.pop_if(|outer| !contains(outer)).is_some() {}
+        let parent = open.iter().rev().find(|outer| !outer.is_item).map(|outer| outer.entry);
+        let is_in_text = open.last().is_some_and(|outer| self.entries[outer.entry].continues_as_text(outer.is_item));
+        let mut key_indent = indent;
+        if !is_in_text && (is_item || text == "{") {
+            open.push(Open { indent, entry: index, is_item: true });
+            let inner = text.strip_prefix('-').map_or(text, str::trim_start);
+            (key_indent, text) = (indent + text.len() - inner.len(), inner);
+        }
+        let item = open.last().filter(|outer| outer.is_item).map(|outer| outer.entry);
+        let text = text.trim_end_matches(',');
+        let (key, value) = split(text).filter(|_| !is_in_text).map_or((None, text), |(key, value)| (Some(key), value));
+        if key.is_some() {
+            open.push(Open { indent: key_indent, entry: index, is_item: false });
+        }
+        if let (Some("name"), Some(item)) = (key, item) {
+            self.item_names.insert(item, unquoted(value));
+        }
+        if let Some(parent) = parent {
+            self.entries[parent].has_children = true;
+        }
+        let is_item = is_item || parent.is_some_and(|parent| self.entries[parent].value == "[");
+        self.by_start.insert(line.start, index);
+        self.entries.push(Entry { text, key, value, is_item, is_in_text, has_children: false, parent, item });
+    }
+
+    /// `None` for a blank line.
+    pub(super) fn entry(&self, line: &Side<'_>) -> Option<&Entry<'a>> {
+        self.by_start.get(&line.start).map(|index| &self.entries[*index])
+    }
+
+    /// The names of the list items and the keys that an entry belongs to, the nearest first.
+    pub(super) fn parents<'s>(&'s self, entry: &'s Entry<'a>) -> impl Iterator<Item = &'a str> + 's {
+        let lineage = std::iter::successors(Some(entry), |entry| entry.parent.map(|parent| &self.entries[parent]));
+        lineage.flat_map(|entry| {
+            let item = entry.item.and_then(|item| self.item_names.get(&item).copied());
+            let parent = entry.parent.and_then(|parent| self.entries[parent].key);
+            item.filter(|_| entry.key != Some("name")).into_iter().chain(parent)
+        })
+    }
+
+    /// The keys that occur under different parents, so that they don't identify a place on their own.
+    pub(super) fn ambiguous_keys(&self) -> BTreeSet<&'a str> {
+        let mut first_parents = BTreeMap::new();
+        let ambiguous = self.entries.iter().filter_map(|entry| {
+            let (key, parent) = (entry.key?, self.parents(entry).next());
+            (*first_parents.entry(key).or_insert(parent) != parent).then_some(key)
+        });
+        ambiguous.collect()
+    }
+}
+
+impl Entry<'_> {
+    /// Whether the lines that are indented below it continue its value, as after `key: |` or `key: "long`.
+    fn continues_as_text(&self, as_item: bool) -> bool {
+        let opens = self.value.is_empty() || self.value.starts_with(['&', '#']) || self.value.ends_with(['{', '[']);
+        let is_mapping_in_list = as_item && self.key.is_some();
+        !(opens || is_mapping_in_list)
+    }
+}
+
+/// Splits `key: value`, `"key": value`, `key = value` and `KEY=value`.
+fn split(text: &str) -> Option<(&str, &str)> {
+    let text = text.strip_prefix("export ").unwrap_or(text);
+    let at = text.find([':', '='])?;
+    let (key, value) = (text[..at].trim_end(), &text[at + 1..]);
+    let is_entry = if text[at..].starts_with('=') {
+        // The padding of base64 looks like an assignment of nothing.
+        !value.trim_start_matches('=').trim_matches(['"', '\'']).is_empty()
+    } else {
+        key.ends_with('"') || value.is_empty() || value.starts_with(char::is_whitespace)
+    };
+    (is_entry && is_name(unquoted(key))).then(|| (unquoted(key), value.trim()))
+}
+
+pub(super) fn unquoted(text: &str) -> &str {
+    text.trim_matches(['"', '\''])
+}

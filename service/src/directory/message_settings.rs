@@ -1,0 +1,28 @@
+//! What an organization's emails and chat messages say.
+
+use super::reading;
+use crate::store::{events, message_settings, organizations};
+use crate::{Caller, Error, System};
+use governance::Permission;
+use governance::event::Happening;
+use governance::wire::directory::MessageSettings;
+
+/// Every member can see the settings.
+pub async fn show(system: &System, caller: &Caller) -> Result<MessageSettings, Error> {
+    message_settings::read(&reading(system, caller).await?, caller.organization).await
+}
+
+/// Needs `organization.manage`.
+pub async fn change(system: &System, caller: &Caller, settings: MessageSettings) -> Result<MessageSettings, Error> {
+    let tx = system.store.write_as(caller).await?;
+    tx.authorize(caller, Permission::OrganizationManage).await?;
+    if message_settings::read(&tx, caller.organization).await? != settings {
+        message_settings::write(&tx, caller.organization, settings).await?;
+        let change = if settings.show_changes { t!(directory.showed_changes) } else { t!(directory.hid_changes) };
+        let subject = t!(subjects.organization, name = organizations::reference(&tx, caller.organization).await?.name);
+        events::tell(&tx, system, caller, subject, Happening::OrganizationChanged { change: change.to_owned() })
+            .await?;
+    }
+    tx.commit().await?;
+    Ok(settings)
+}

@@ -118,3 +118,35 @@ async fn connections_of_a_busy_moment_are_closed_and_those_in_use_are_not() {
     assert_eq!(store.sqlite_connections(), Some(5), "four that are idle, and one in use");
     assert_eq!(notes(&busy[0]).await, 0);
 }
+
+#[tokio::test]
+async fn a_caller_that_hangs_up_leaves_no_transaction_open() {
+    let world = world().await;
+    let store = &world.system.store;
+    with_notes(store).await;
+    for after in (1..=12).cycle().take(48) {
+        given_up(after, async { notes(&store.read().await.unwrap()).await }).await;
+        given_up(after, async {
+            let tx = store.write().await.unwrap();
+            note(&tx, after).await;
+            tx.commit().await.unwrap();
+        })
+        .await;
+        notes(&store.read().await.unwrap()).await;
+    }
+    store.write().await.unwrap().commit().await.unwrap();
+    if store.sqlite_connections().is_some() {
+        return;
+    }
+    let observer = sea_orm::Database::connect(&world.database.url).await.unwrap();
+    let sql = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND state LIKE 'idle in transaction%'";
+    // Connections go back to the pool in tasks of their own.
+    for _ in 0..500 {
+        if observer.query_one_raw(Statement::from_string(observer.get_database_backend(), sql)).await.unwrap().is_none()
+        {
+            return;
+        }
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    panic!("a connection stays inside a transaction");
+}

@@ -54,7 +54,8 @@ impl ActionForm {
     /// The fields `targets` and `payloadSchema`, where they say nothing that the rules could check.
     fn whole(self) -> Result<ActionBody, Refused> {
         let schema = self.payload_schema.trim();
-        let schema = if schema.is_empty() { Ok(None) } else { serde_json::from_str(schema).map(Some) };
+        let schema =
+            if schema.is_empty() { Ok(Some(serde_json::Value::Null)) } else { serde_json::from_str(schema).map(Some) };
         let mut refused = Refused::invalid();
         if self.targets.is_empty() {
             refused = refused.field("targets", t!(own_actions.targets_missing));

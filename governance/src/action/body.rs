@@ -4,7 +4,7 @@ use super::{Action, ActionType, CustomAction, CustomKey, Definition, Risk};
 use crate::fields::{FieldErrors, optional_text, required_line};
 use crate::letters::capital;
 use crate::scope::Scope;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use std::borrow::Cow;
 use std::str::FromStr;
 
@@ -41,10 +41,15 @@ pub struct ActionBody {
     /// Whether a newer request for the same target replaces an older one. Defaults to false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaces_older: Option<bool>,
-    /// A JSON Schema that payloads must match.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    /// A JSON Schema that payloads must match. To remove an action's schema, send `null`.
+    #[serde(default, deserialize_with = "keep_null", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<Object>))]
     pub payload_schema: Option<serde_json::Value>,
+}
+
+/// Reads `null` as `Some(Value::Null)`, to tell it from a field that is left out.
+fn keep_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<serde_json::Value>, D::Error> {
+    serde_json::Value::deserialize(deserializer).map(Some)
 }
 
 /// Where no target is named. An action that can be aimed at a whole project as well gets around policies of its environments.
@@ -89,8 +94,9 @@ impl ActionBody {
         if targets.is_empty() {
             targets.extend(USUAL_TARGETS);
         }
-        let payload_schema = self.payload_schema.as_ref().map(ToString::to_string);
-        if self.payload_schema.as_ref().is_some_and(|schema| !schema.is_object()) {
+        let schema = self.payload_schema.as_ref().filter(|schema| !schema.is_null());
+        let payload_schema = schema.map(ToString::to_string);
+        if schema.is_some_and(|schema| !schema.is_object()) {
             errors.add("payloadSchema", t!(actions.schema_invalid));
         } else if payload_schema.as_ref().is_some_and(|schema| schema.chars().count() > Self::LONGEST_SCHEMA) {
             errors.add("payloadSchema", t!(actions.schema_too_long, max = Self::LONGEST_SCHEMA));

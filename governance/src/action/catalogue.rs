@@ -154,6 +154,9 @@ impl std::fmt::Display for UnknownAction {
         if *archived {
             return write!(f, "{}", t!(actions.archived, text));
         }
+        if super::ready_made().iter().any(|ready| ready.action.key().eq_ignore_ascii_case(text)) {
+            return write!(f, "{}", t!(actions.not_turned_on, text));
+        }
         write!(f, "{}", t!(actions.unknown, text))?;
         if let Some(meant) = meant {
             return write!(f, "{}", t!(actions.unknown_did_you_mean, meant));

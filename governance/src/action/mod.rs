@@ -6,6 +6,7 @@ mod catalogue;
 mod custom_key;
 mod definition;
 mod ready;
+pub mod schema;
 
 pub use body::ActionBody;
 pub use catalogue::{Actions, CustomAction, UnknownAction};

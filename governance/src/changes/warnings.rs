@@ -1,6 +1,7 @@
 //! What is worth knowing before policies change: all that analysis finds wrong with the policies concerned.
 
 use crate::Timestamp;
+use crate::action::{Definition, Risk, ready_made, schema};
 use crate::analysis::{PolicyFinding, findings};
 use crate::evaluation::{Outlook, outlook};
 use crate::facts::Facts;
@@ -14,18 +15,23 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PolicyWarning {
-    /// For programs: a code of `GET /approval-policies/analysis`, `cannot-be-satisfied` or `not-for-everyone`.
+    /// For programs: a code of `GET /approval-policies/analysis`, `cannot-be-satisfied` or `not-for-everyone`. For an action,
+    /// `ignored-in-schema` or `lower-risk`.
     pub code: String,
-    /// The policy, by name.
+    /// The policy or action, by name.
     pub policy: String,
     /// The problem and what to do, in sentences.
     pub says: String,
 }
 
 impl ChangeSet {
-    /// What would be wrong with the policies that the changes create, save, bind or unbind. Nothing where the changes
-    /// can't be made.
+    /// What would be wrong with the actions and policies that the changes create, save, bind or unbind.
     pub fn warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
+        self.changes.iter().flat_map(action_warnings).chain(self.policy_warnings(facts, now)).collect()
+    }
+
+    /// Empty if the changes can't be made.
+    fn policy_warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let touched: BTreeSet<TemplateId> =
             self.changes.iter().filter_map(|change| touched(change, &facts.policies)).collect();
         let Some(applied) = self.applied(facts).ok().filter(|_| !touched.is_empty()) else { return Vec::new() };
@@ -40,6 +46,23 @@ impl ChangeSet {
         }
         warnings
     }
+}
+
+fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
+    let (Change::CreateAction { action } | Change::ChangeAction { action, .. }) = change else { return Vec::new() };
+    let Definition { action: key, name, risk, .. } = &action.definition;
+    let warning = |code: &str, says| PolicyWarning { code: code.to_owned(), policy: name.to_string(), says };
+    let payload_schema = action.payload_schema.as_deref().and_then(|text| serde_json::from_str(text).ok());
+    let ignored = payload_schema.iter().flat_map(schema::warnings).map(|says| warning("ignored-in-schema", says));
+    // A file that names only the key gets the default risk, not that of the ready-made action.
+    let is_riskier = |ready: &Definition| ready.action == *key && ready.risk == Risk::Critical && *risk == Risk::High;
+    let lower_risk = ready_made().into_iter().find(is_riskier).map(|ready| {
+        warning(
+            "lower-risk",
+            t!(actions.lower_risk_than_ready_made, risk = risk.word(), key, usual = ready.risk.word()),
+        )
+    });
+    ignored.chain(lower_risk).collect()
 }
 
 /// The policy that a change concerns, unless it ends with the change.

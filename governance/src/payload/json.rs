@@ -78,6 +78,15 @@ impl ExactJson {
         serde_json_canonicalizer::to_vec(&self.read::<Value>().ok()?).ok()
     }
 
+    /// The numbers that neither a 64-bit integer nor a double holds exactly, each rounded to a double.
+    pub fn rounded_numbers(&self) -> impl Iterator<Item = f64> {
+        let is_integer = |token: &str| token.parse::<i64>().is_ok() || token.parse::<u64>().is_ok();
+        Tokens(self.as_str()).filter(move |token| is_number(token) && !is_integer(token)).filter_map(|token| {
+            let rounded: f64 = token.parse().ok()?;
+            (number::canonical(token) != number::canonical(&format!("{rounded:e}"))).then_some(rounded)
+        })
+    }
+
     /// The value with one item or field a line.
     pub fn indented(&self) -> String {
         self.lines(2, INDENTED_MOST).or_else(|| self.lines(0, usize::MAX)).unwrap_or_default()

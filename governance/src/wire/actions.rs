@@ -28,6 +28,10 @@ pub struct ActionView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<Object>))]
     pub payload_schema: Option<serde_json::Value>,
+    /// Parts of the schema that check nothing, such as misspelled keywords.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub warnings: Vec<String>,
     /// Whether every organization has it, as it is.
     pub built_in: bool,
     /// No new request can name it.
@@ -41,6 +45,7 @@ impl ActionView {
             actions.definition(action)?;
         let custom = actions.own(action);
         let schema = custom.and_then(|custom| custom.payload_schema.as_deref());
+        let payload_schema = schema.and_then(|schema| serde_json::from_str(schema).ok());
         Some(Self {
             key: action,
             name: name.to_string(),
@@ -51,7 +56,8 @@ impl ActionView {
             kind: *kind,
             blocked_by_freeze: *blocked_by_freeze,
             replaces_older: *replaces_older,
-            payload_schema: schema.and_then(|schema| serde_json::from_str(schema).ok()),
+            warnings: payload_schema.as_ref().map(crate::action::schema::warnings).unwrap_or_default(),
+            payload_schema,
             built_in: custom.is_none(),
             archived: custom.is_some_and(|custom| custom.archived),
         })

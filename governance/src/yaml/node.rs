@@ -7,6 +7,7 @@ use super::wrong::{Place, Wrong};
 use crate::policy::labels::LabelValues;
 use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAccess, SeqAccess, Unexpected, Visitor};
 use serde::forward_to_deserialize_any;
+use std::collections::BTreeSet;
 
 /// A value with its place.
 pub(super) struct Node<'t> {
@@ -37,8 +38,12 @@ impl<'t> Node<'t> {
     }
 
     fn map<'de, V: Visitor<'de>>(self, entries: Vec<Entry<'t>>, visitor: V) -> Result<V::Value, Wrong> {
-        let keys = entries.iter().map(|entry| entry.key).collect();
-        visitor.visit_map(Entries { entries: entries.into_iter(), keys, done: 0, value: None, field: self.field })
+        visitor.visit_map(Entries {
+            entries: entries.into_iter(),
+            keys: BTreeSet::new(),
+            value: None,
+            field: self.field,
+        })
     }
 
     /// That this is something else than what was wanted.
@@ -107,7 +112,11 @@ impl<'de> Deserializer<'de> for Node<'_> {
 
     fn deserialize_newtype_struct<V: Visitor<'de>>(self, name: &'static str, visitor: V) -> Result<V::Value, Wrong> {
         // Asked for anything, this would give the value `1.10` as a number.
-        if name == LabelValues::NAME { self.deserialize_seq(visitor) } else { visitor.visit_newtype_struct(self) }
+        match self.tree {
+            _ if name != LabelValues::NAME => visitor.visit_newtype_struct(self),
+            Tree::Map(_) => Err(Wrong::new(t!(yaml.label_is_mapping)).at(|| self.place())),
+            Tree::Scalar(_) | Tree::List(_) => self.deserialize_seq(visitor),
+        }
     }
 
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Wrong> {
@@ -118,7 +127,7 @@ impl<'de> Deserializer<'de> for Node<'_> {
                 Tree::Scalar(scalar) => scalar.several().map_err(Wrong::new)?,
                 Tree::Map(_) => return Err(Wrong::new(t!(yaml.must_be_list))),
             };
-            let text = |text: &str| Tree::Scalar(Scalar { text: text.to_owned(), kind: Kind::Text });
+            let text = |text: String| Tree::Scalar(Scalar { text, kind: Kind::Text });
             let items: Vec<Tree> = items.into_iter().map(text).collect();
             visitor.visit_seq(Items { items: items.iter().enumerate(), node: &node })
         })
@@ -195,9 +204,8 @@ impl<'de> SeqAccess<'de> for Items<'_, '_> {
 /// The entries of a mapping.
 struct Entries<'t> {
     entries: std::vec::IntoIter<Entry<'t>>,
-    /// Every key, and how many of them were read.
-    keys: Vec<&'t str>,
-    done: usize,
+    /// The keys that were read.
+    keys: BTreeSet<&'t str>,
     /// The entry whose key was read.
     value: Option<Entry<'t>>,
     field: Path,
@@ -209,8 +217,7 @@ impl<'de> MapAccess<'de> for Entries<'_> {
     fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, Wrong> {
         let Some(entry) = self.entries.next() else { return Ok(None) };
         let key = entry.key;
-        let before = self.keys.iter().take(self.done).filter(|known| **known == key).count();
-        self.done += 1;
+        let before = usize::from(!self.keys.insert(key));
         let place = Place { field: self.field.key(key), written: entry.written.clone(), spot: Spot::Key(before) };
         self.value = Some(entry);
         let read: Result<K::Value, Wrong> = if before == 0 {

@@ -8,6 +8,9 @@ use super::wrong::Wrong;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
+/// The parser's time grows with the square of the open brackets. The limit is generous, because those in texts count, too.
+const MAX_OPEN_BRACKETS: usize = 1_000;
+
 /// A document of a text.
 pub(crate) struct Document<T> {
     /// From 1.
@@ -20,6 +23,7 @@ pub(crate) struct Document<T> {
 /// The documents of a text. Empty ones are passed over; where all are, `empty` is what is wrong.
 pub(crate) fn documents<T: DeserializeOwned>(text: &str, empty: &str) -> Result<Vec<Document<T>>, Problem> {
     let text = unmarked(text);
+    check_depth(text)?;
     let mut documents = Vec::new();
     // After a syntax error the reader cannot find the next document, so the first error ends it.
     for (number, (shape, texts)) in (1..).zip(documents_of(text).zip(documents_of(text))) {
@@ -35,6 +39,29 @@ pub(crate) fn documents<T: DeserializeOwned>(text: &str, empty: &str) -> Result<
         return Err(Problem::at(text, 1, &Path::default(), empty));
     }
     Ok(documents)
+}
+
+fn check_depth(text: &str) -> Result<(), Problem> {
+    let mut open = 0_usize;
+    for (line, written) in (1..).zip(text.lines()) {
+        // A bracket in a quoted item closes nothing.
+        let (mut quote, mut previous) = (None, ' ');
+        for (column, character) in (1..).zip(written.chars()).filter(|(_, character)| *character != ' ') {
+            match (character, std::mem::replace(&mut previous, character)) {
+                (_, before) if quote == Some(character) && before != '\\' => quote = None,
+                _ if quote.is_some() => {}
+                ('"' | '\'', '[' | '{' | ',' | ':') if open > 0 => quote = Some(character),
+                ('[' | '{', _) => open += 1,
+                (']' | '}', _) => open = open.saturating_sub(1),
+                _ => {}
+            }
+            if open > MAX_OPEN_BRACKETS {
+                let message = t!(yaml.too_many_open_brackets, max = MAX_OPEN_BRACKETS);
+                return Err(Problem { document: 1, line, column, field: String::new(), message });
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The text without the byte order mark with which some editors begin a file.

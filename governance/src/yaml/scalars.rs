@@ -2,6 +2,7 @@
 
 use super::tree::{Kind, Scalar};
 use crate::action::Definition;
+use crate::people::typed_list;
 use crate::policy::Weekday;
 
 /// What a text means as a boolean, in the words of YAML 1.1 as well.
@@ -48,17 +49,22 @@ impl Scalar {
     }
 
     /// The texts that are meant where a list is wanted: one, or several between commas where that is certain.
-    pub(super) fn several(&self) -> Result<Vec<&str>, String> {
+    pub(super) fn several(&self) -> Result<Vec<String>, String> {
         let text = self.text.trim();
+        // A mail program's list can have commas in its names.
+        let people = typed_list(text);
+        if text.contains('<') && people.iter().all(|person| person.contains('@')) {
+            return Ok(people);
+        }
         let parts: Vec<&str> = text.split([',', ';', '\n']).map(str::trim).filter(|part| !part.is_empty()).collect();
         let built_in = |part: &str| part.parse().is_ok_and(|action| Definition::of_built_in(action).is_some());
         let code = |part: &&str| part.contains('@') || built_in(part) || part.parse::<Weekday>().is_ok();
         if parts.len() > 1 && parts.iter().all(code) {
-            Ok(parts)
+            Ok(parts.into_iter().map(str::to_owned).collect())
         } else if text.contains([',', ';', '\n']) {
-            Err(t!(yaml.must_be_list_of_names, names = parts.join(", "), text))
+            Err(t!(yaml.must_be_list_of_names, names = parts.join(", "), text = text.replace('"', "\\\"")))
         } else {
-            Ok(vec![text])
+            Ok(vec![text.to_owned()])
         }
     }
 }

@@ -9,6 +9,8 @@ use serde::de::{
     Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, IgnoredAny, MapAccess, SeqAccess, VariantAccess,
     Visitor,
 };
+use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// A value of a document.
@@ -82,6 +84,7 @@ pub(super) fn entries<'t>(own: &'t [(String, Tree)], at: &Path) -> Vec<Entry<'t>
     let (others, plain): (Vec<_>, Vec<_>) = own.iter().partition(|(key, value)| key == MERGE && merges(value));
     let entry = |(key, value): &'t (String, Tree)| Entry { key, value, written: at.key(key) };
     let mut all: Vec<Entry> = plain.into_iter().map(entry).collect();
+    let mut keys: BTreeSet<&str> = all.iter().map(|entry| entry.key).collect();
     let at = at.key(MERGE);
     for (_, merged) in others {
         let sources: Vec<(&Tree, Path)> = match merged {
@@ -90,11 +93,7 @@ pub(super) fn entries<'t>(own: &'t [(String, Tree)], at: &Path) -> Vec<Entry<'t>
         };
         for (source, at) in sources {
             let Tree::Map(theirs) = source else { continue };
-            for entry in entries(theirs, &at) {
-                if all.iter().all(|known| known.key != entry.key) {
-                    all.push(entry);
-                }
-            }
+            all.extend(entries(theirs, &at).into_iter().filter(|entry| keys.insert(entry.key)));
         }
     }
     all
@@ -109,20 +108,40 @@ fn merges(value: &Tree) -> bool {
     }
 }
 
+/// The memory that a document can take once its aliases are expanded.
+const MAX_EXPANDED_BYTES: usize = 128 * 1024 * 1024;
+
 impl<'de> Deserialize<'de> for Tree {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Shape)
+        Shape(&Cell::new(MAX_EXPANDED_BYTES)).deserialize(deserializer)
     }
 }
 
-/// Reads the shape. Texts that are no [`Kind::Text`] stay empty.
-struct Shape;
+/// Reads the shape. Texts that are no [`Kind::Text`] stay empty. It holds the bytes that the tree can still take, because
+/// aliases can repeat a large value many times.
+#[derive(Clone, Copy)]
+struct Shape<'a>(&'a Cell<usize>);
+
+impl Shape<'_> {
+    fn charge<E: Error>(self, bytes: usize) -> Result<(), E> {
+        self.0.set(self.0.get().checked_sub(bytes).ok_or_else(|| E::custom(t!(yaml.too_large)))?);
+        Ok(())
+    }
+}
+
+impl<'de> DeserializeSeed<'de> for Shape<'_> {
+    type Value = Tree;
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Tree, D::Error> {
+        self.charge(size_of::<Tree>())?;
+        deserializer.deserialize_any(self)
+    }
+}
 
 fn scalar(kind: Kind) -> Tree {
     Tree::Scalar(Scalar { text: String::new(), kind })
 }
 
-impl<'de> Visitor<'de> for Shape {
+impl<'de> Visitor<'de> for Shape<'_> {
     type Value = Tree;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -162,12 +181,13 @@ impl<'de> Visitor<'de> for Shape {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Tree, E> {
+        self.charge(text.len())?;
         Ok(Tree::Scalar(Scalar { text: text.to_owned(), kind: Kind::Text }))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Tree, A::Error> {
         let mut items = Vec::new();
-        while let Some(item) = list.next_element()? {
+        while let Some(item) = list.next_element_seed(self)? {
             items.push(item);
         }
         Ok(Tree::List(items))
@@ -175,8 +195,9 @@ impl<'de> Visitor<'de> for Shape {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Tree, A::Error> {
         let mut entries = Vec::new();
-        while let Some(entry) = map.next_entry()? {
-            entries.push(entry);
+        while let Some(key) = map.next_key::<String>()? {
+            self.charge(key.len())?;
+            entries.push((key, map.next_value_seed(self)?));
         }
         Ok(Tree::Map(entries))
     }
@@ -184,7 +205,7 @@ impl<'de> Visitor<'de> for Shape {
     /// A tag of the file's own means nothing here.
     fn visit_enum<A: EnumAccess<'de>>(self, tagged: A) -> Result<Tree, A::Error> {
         let (IgnoredAny, value) = tagged.variant()?;
-        value.newtype_variant()
+        value.newtype_variant_seed(self)
     }
 }
 

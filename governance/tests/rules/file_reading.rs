@@ -118,3 +118,24 @@ fn approvers_without_a_value_are_doubtful() {
     assert_eq!((doubt.line, doubt.field.as_str()), (4, "policies[0].approvers"));
     assert_eq!(PolicyFile::doubts(&file("  approvers: { users: [ana@example.com] }\n")), []);
 }
+
+#[test]
+fn a_list_from_a_mail_program_is_read_and_match_labels_is_explained() {
+    let lines = "  approvers:\n    users: '\"Doe, Ana\" <ana@example.com>; \"Lee, Bo\" <bo@example.com>'\n";
+    let users = policy(lines).approvers.unwrap().users;
+    assert!(users.len() == 2 && users[0].contains("ana@example.com"), "{users:?}");
+    let problem =
+        PolicyFile::read(&file("  conditions: { labels: { matchLabels: { tier: critical } } }\n")).unwrap_err();
+    assert!(problem.message.contains("without `matchLabels`"), "{problem}");
+}
+
+#[test]
+fn deep_nesting_and_multiplying_aliases_are_refused() {
+    for level in ["[", r#"["]","#, "{a: '}', b: "] {
+        let problem = PolicyFile::read(&level.repeat(200_000)).unwrap_err();
+        assert!(problem.message.contains("more than 1000 brackets are open"), "{problem}");
+    }
+    let aliases = format!("a: &a {}\nb: [{}]\n", "x".repeat(500_000), "*a,".repeat(1_000));
+    let problem = PolicyFile::read(&aliases).unwrap_err();
+    assert!(problem.message.contains("too large once its aliases"), "{problem}");
+}

@@ -66,7 +66,8 @@ async fn show(
 /// Change an action
 ///
 /// Replaces everything but the key, which you can leave out. Earlier requests keep the definition that they were opened
-/// with. Refused if requests could get around a protected policy or a freeze. Needs `policies.manage`.
+/// with. Refused if requests could get around a protected policy or a freeze, and if the action has a schema and
+/// `payloadSchema` is left out. Needs `policies.manage`.
 #[utoipa::path(put, path = "/actions/{key}", tag = "Actions",
     params(("key" = String, Path, description = "The action's key, such as `terraform.apply`.")),
     responses((status = 200, description = "The changed action", body = ActionView)))]

@@ -11,6 +11,9 @@ use super::schema::{Attribute, Kind, Schema, items};
 /// How many terms a filter can have. That also limits how deep they nest.
 const MOST_TERMS: usize = 100;
 
+/// A value is compared with every resource, so its length multiplies the work.
+const MAX_BYTES: usize = 16 * 1024;
+
 #[derive(Clone, Debug)]
 pub enum Filter {
     Any(Vec<Filter>),
@@ -42,7 +45,7 @@ pub struct Path {
 impl Path {
     /// Reads a path. `None` for an attribute that isn't kept.
     pub fn parse(text: &str, schema: &Schema) -> Result<Option<Self>, String> {
-        let mut parser = Parser { rest: text, terms: 0 };
+        let mut parser = Parser::new(text)?;
         let path = parser.path(Scope::Resource(schema))?;
         parser.end(path)
     }
@@ -61,9 +64,19 @@ impl Path {
 impl Filter {
     /// Reads a filter. The error says what was expected where.
     pub fn parse(text: &str, schema: &Schema) -> Result<Self, String> {
-        let mut parser = Parser { rest: text, terms: 0 };
+        let mut parser = Parser::new(text)?;
         let filter = parser.any(Scope::Resource(schema))?;
         parser.end(filter)
+    }
+
+    /// The work of one [`Filter::matches`], in comparisons of short texts.
+    pub fn cost(&self) -> usize {
+        match self {
+            Self::Any(filters) | Self::All(filters) => filters.iter().map(Self::cost).sum(),
+            Self::Not(filter) => filter.cost(),
+            Self::Compare(_, _, value) => 1 + value.as_str().map_or(0, str::len) / 64,
+            Self::Present(_) | Self::Never => 1,
+        }
     }
 
     pub fn matches(&self, resource: &Value) -> bool {
@@ -125,6 +138,13 @@ struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
+    fn new(text: &'a str) -> Result<Self, String> {
+        if text.len() > MAX_BYTES {
+            return Err(t!(scim.filter_too_long, max = MAX_BYTES / 1024));
+        }
+        Ok(Self { rest: text, terms: 0 })
+    }
+
     fn any(&mut self, scope: Scope<'_>) -> Result<Filter, String> {
         let mut any = Vec::new();
         while any.is_empty() || self.keyword("or") {

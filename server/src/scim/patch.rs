@@ -27,6 +27,9 @@ enum Verb {
     Remove,
 }
 
+/// The items of lists that one patch can go through, such as 500 operations on a group of 10,000. Other writes wait meanwhile.
+const MAX_WORK: usize = 5_000_000;
+
 impl Patch {
     /// Reads a body. Operations on attributes that aren't kept are left out.
     pub fn read(body: &Object, schema: &Schema) -> Result<Self, Failure> {
@@ -87,12 +90,17 @@ impl Patch {
 
     /// The attributes after all operations.
     pub fn apply(&self, mut attributes: Object) -> Result<Object, Error> {
+        let mut work = 0;
         for operation in &self.0 {
             let Path { attribute, part, .. } = operation.path;
             let target = attributes.entry(attribute.name).or_insert(Value::Null);
             match (attribute.kind, part) {
                 (Kind::List(_), _) => {
                     let before = if let Value::Array(list) = target.take() { list } else { Vec::new() };
+                    work += before.len() * operation.cost_per_item();
+                    if work > MAX_WORK {
+                        return Err(Error::field("Operations", t!(scim.patch_too_costly)));
+                    }
                     *target = operation.on_list(before)?.into();
                 }
                 (_, Some(part)) => target[part.name] = operation.new_value(),
@@ -104,6 +112,13 @@ impl Patch {
 }
 
 impl Operation {
+    /// A filter is matched against each item, and a value can be copied into each.
+    fn cost_per_item(&self) -> usize {
+        let is_whole = self.path.filter.is_none() && self.path.part.is_none();
+        let copied = if is_whole { 0 } else { self.value.to_string().len() / 16 };
+        self.path.filter.as_ref().map_or(1, |filter| filter.cost()) + copied
+    }
+
     fn new_value(&self) -> Value {
         if self.verb == Verb::Remove { Value::Null } else { self.value.clone() }
     }

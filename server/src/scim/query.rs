@@ -11,6 +11,9 @@ use super::schema::{Schema, items};
 /// The most resources in one answer.
 pub const LARGEST_PAGE: usize = 1000;
 
+/// Each is compared with every attribute of every resource in the answer.
+const MAX_PATHS: usize = 200;
+
 /// The parameters of an address, or the body of a search.
 pub struct Query {
     pub filter: Option<String>,
@@ -45,14 +48,21 @@ impl Query {
             Some(Err(_)) => Err(Error::field(name, t!(scim.not_a_whole_number))),
         };
         let paths = |name: &str| {
-            texts(name).iter().flat_map(|text| text.split(',')).map(|path| path.trim().to_owned()).collect()
+            let texts = texts(name);
+            let paths: Vec<_> =
+                texts.iter().flat_map(|text| text.split(',')).map(|path| path.trim().to_owned()).collect();
+            if paths.len() > MAX_PATHS {
+                Err(Error::field(name, t!(scim.too_many_attributes, max = MAX_PATHS)))
+            } else {
+                Ok(paths)
+            }
         };
         Ok(Self {
             filter: texts("filter").pop(),
             start: number("startIndex", 1)?.max(1),
             count: number("count", 100)?.min(LARGEST_PAGE),
-            included: paths("attributes"),
-            excluded: paths("excludedAttributes"),
+            included: paths("attributes")?,
+            excluded: paths("excludedAttributes")?,
         })
     }
 

@@ -172,3 +172,33 @@ async fn the_command_line_defines_protects_lists_and_requests_own_actions() {
     assert!(!run(&["completions", "bash", "--own-actions"]).await.expect(0).contains("terraform.apply"));
     assert!(run(&["policy", "actions", "--archived"]).await.expect(0).starts_with("terraform.apply"));
 }
+
+#[tokio::test]
+async fn a_small_payload_cannot_make_a_schema_take_all_memory() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let node = |kind: &str| json!({ "properties": { "child": { "$ref": "#" }, "kind": { "const": kind } } });
+    let action = json!({ "key": "tree.change", "payloadSchema": { "anyOf": [node("a"), node("b")] } });
+    api.post(&di, "/actions", action).await.expect(201);
+    for (leaf, status) in [("c", 422), ("a", 201)] {
+        let tree = (0..40).fold(json!({ "kind": leaf }), |child, _| json!({ "child": child, "kind": "a" }));
+        let body = json!({ "action": "tree.change", "target": deployment()["target"], "payload": { "json": tree } });
+        api.post(&di, "/requests", body).await.expect(status);
+    }
+}
+
+#[tokio::test]
+async fn mistakes_about_actions_say_what_to_do() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let misspelled = json!({ "key": "flag.change", "payloadSchema": { "require": ["flag"] } });
+    let warnings = api.post(&di, "/actions", misspelled).await.expect(201)["warnings"].to_string();
+    assert!(warnings.contains("Did you mean `required`?"), "{warnings}");
+    for (path, body, says) in [
+        ("/actions", json!({ "key": "1password.read" }), "starting with a letter"),
+        ("/requests", json!({ "action": "database.migrate", "target": {} }), "isn't turned on"),
+    ] {
+        let errors = api.post(&di, path, body).await.expect(422)["errors"].to_string();
+        assert!(errors.contains(says), "{errors}");
+    }
+}

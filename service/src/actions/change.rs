@@ -1,6 +1,7 @@
 //! Changing what an action means.
 
-use super::{checked, named, show};
+use super::schema::with_faults;
+use super::{named, schema_faults, show};
 use crate::policies::ChangeReason;
 use crate::policies::change::change as make;
 use crate::{Caller, Error, System};
@@ -14,9 +15,10 @@ use governance::wire::actions::ActionView;
 ///
 /// # Errors
 /// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ActionBody`], a missing permission; [`Error::Conflict`] where
-/// it would lead out of a policy or a freeze, and for a built-in action.
+/// it would lead out of a policy or a freeze, where the action's schema is left out, and for a built-in action.
 pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &ActionBody) -> Result<ActionView, Error> {
     let action = named(key);
+    let faults = schema_faults(system, body).await?;
     make(system, caller, ChangeReason::default(), None, |facts| {
         let before = facts.directory.actions().own(action).ok_or_else(|| match action {
             Action::Custom(_) => Error::NotFound(t!(errors.action)),
@@ -25,7 +27,10 @@ pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &Act
         if !body.key.trim().is_empty() && !body.key.trim().eq_ignore_ascii_case(key.as_str()) {
             return Err(Error::field("key", t!(actions.key_fixed, key)));
         }
-        let after = checked(&ActionBody { key: key.to_string(), ..body.clone() })?;
+        let after = with_faults(ActionBody { key: key.to_string(), ..body.clone() }.check(), faults)?;
+        if before.payload_schema.is_some() && body.payload_schema.is_none() {
+            return Err(Error::Conflict(t!(actions.schema_left_out).to_owned()));
+        }
         Ok(Change::ChangeAction { action: after, base: before.digest() }.into())
     })
     .await?;

@@ -1,6 +1,7 @@
 //! Defining an action.
 
-use super::{checked, show};
+use super::schema::with_faults;
+use super::{schema_faults, show};
 use crate::policies::ChangeReason;
 use crate::policies::change::change;
 use crate::{Caller, Error, System};
@@ -14,7 +15,7 @@ use governance::wire::actions::ActionView;
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`ActionBody`], a missing permission.
 pub async fn create(system: &System, caller: &Caller, body: &ActionBody) -> Result<ActionView, Error> {
-    let action = checked(body)?;
+    let action = with_faults(body.check(), schema_faults(system, body).await?)?;
     let key = action.definition.action;
     change(system, caller, ChangeReason::default(), None, |facts| {
         let same = facts.directory.actions().own(key) == Some(&action);

@@ -14,7 +14,8 @@ pub use protection::{protected, protecting};
 
 use crate::store::facts;
 use crate::{Caller, Error, System};
-use governance::action::{Action, ActionBody, Actions, CustomAction, CustomKey};
+use governance::FieldErrors;
+use governance::action::{Action, ActionBody, Actions, CustomKey};
 use governance::wire::actions::ActionView;
 use governance::wire::directory::TokenScope;
 
@@ -43,7 +44,6 @@ fn named(key: CustomKey) -> Action {
     key.as_str().parse().unwrap_or(Action::Custom(key))
 }
 
-/// The action that a body means, with a schema that is one.
-fn checked(body: &ActionBody) -> Result<CustomAction, Error> {
-    Ok(schema::with_faults(body.check(), schema::faults([("payloadSchema".to_owned(), body)]))?)
+async fn schema_faults(system: &System, body: &ActionBody) -> Result<FieldErrors, Error> {
+    system.schemas().check_schema("payloadSchema", body).await
 }

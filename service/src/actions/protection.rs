@@ -2,9 +2,10 @@
 
 use crate::store::facts;
 use crate::{Caller, Error, System};
+use governance::Facts;
 use governance::action::Action;
-use governance::ids::TemplateId;
-use governance::policy::{Mode, Policy, PolicySet};
+use governance::analysis::protected_actions;
+use governance::policy::{Mode, Policy};
 use governance::wire::Ref;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,10 +17,8 @@ pub async fn protected(system: &System, caller: &Caller) -> Result<BTreeMap<Acti
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let enforced = enforced(&facts.policies);
-    let policies: Vec<&Policy> =
-        facts.policies.policies.iter().filter(|policy| enforced.contains(&policy.id)).collect();
-    let count = |action: Action| policies.iter().filter(|policy| policy.template.protects(action)).count();
+    let protected: Vec<_> = facts.policies.policies.iter().map(|policy| protected_by(policy, &facts)).collect();
+    let count = |action: Action| protected.iter().filter(|actions| actions.contains(&action)).count();
     Ok(facts.directory.actions().all().map(|known| (known.action, count(known.action))).collect())
 }
 
@@ -31,14 +30,14 @@ pub async fn protecting(system: &System, caller: &Caller, action: Action) -> Res
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    let enforced = enforced(&facts.policies);
-    let protects = |policy: &&Policy| enforced.contains(&policy.id) && policy.template.protects(action);
+    let protects =
+        |policy: &&Policy| policy.template.protects(action) && protected_by(policy, &facts).contains(&action);
     let found = facts.policies.for_display().into_iter().filter(protects);
     Ok(found.map(|policy| Ref::new(policy.id.0, &policy.template.name)).collect())
 }
 
-/// The policies that are bound and block requests. In test mode they protect nothing.
-fn enforced(policies: &PolicySet) -> BTreeSet<TemplateId> {
-    let bindings = policies.bindings.iter().filter(|binding| binding.mode == Mode::Enforce);
-    bindings.map(|binding| binding.policy).collect()
+/// Bindings that only observe protect nothing.
+fn protected_by(policy: &Policy, facts: &Facts) -> BTreeSet<Action> {
+    let enforced = facts.policies.bindings_of(policy.id).filter(|binding| binding.mode == Mode::Enforce);
+    protected_actions(&policy.template, &enforced.map(|binding| binding.place).collect(), &facts.directory)
 }

@@ -1,8 +1,6 @@
 //! The payload of a new request, held against the schema of its action before anything is written: that can take long, and on
 //! SQLite all who write would wait for it.
 
-use crate::actions::schema;
-use crate::blocking::blocking;
 use crate::store::facts;
 use crate::store::idempotency::recall;
 use crate::{Caller, Error, Idempotency, System};
@@ -30,7 +28,7 @@ impl CheckedPayload {
     ) -> Result<Self, Error> {
         // Built-in actions have none.
         if Actions::default().find(&body.action).is_ok() {
-            return Self::of(body, None).await;
+            return Self::of(system, body, None).await;
         }
         let tx = system.store.read().await?;
         tx.authorize(caller, Permission::RequestsOpen).await?;
@@ -39,20 +37,20 @@ impl CheckedPayload {
         let opened = recall(&tx, caller, key).await?.is_some();
         drop(tx);
         let schema = schema_for(body, &directory).filter(|_| !opened);
-        Self::of(body, schema.map(str::to_owned)).await
+        Self::of(system, body, schema.map(str::to_owned)).await
     }
 
     /// With this schema.
     ///
     /// # Errors
     /// Only internal ones.
-    pub async fn of(body: &OpenBody, schema: Option<String>) -> Result<Self, Error> {
+    pub async fn of(system: &System, body: &OpenBody, schema: Option<String>) -> Result<Self, Error> {
         let payload = match body.payload.clone().map(PayloadBody::check).transpose() {
             Ok(payload) => payload,
             Err(errors) => return Ok(Self { schema, found: Err(errors) }),
         };
         let Some(text) = schema.clone() else { return Ok(Self { schema, found: Ok(payload) }) };
-        let found = blocking(move || schema::check(&text, payload.as_ref()).map(|()| payload)).await?;
+        let found = system.schemas().check_payload(text, payload).await?;
         Ok(Self { schema, found })
     }
 }

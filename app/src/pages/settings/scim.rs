@@ -73,7 +73,7 @@ pub(super) fn ScimCards(
 }
 
 fn status(scim: ScimView, moment: &Moment) -> impl IntoView + use<> {
-    let called = scim.last_used_at.map_or_else(|| t!(single_sign_on.no_calls).into_any(), |at| moment.distance(at));
+    let called = scim.last_used_at.map_or_else(|| t!(single_sign_on.no_calls).into_any(), |at| moment.ago(at));
     let chips: Vec<_> = scim.groups.into_iter().map(|name| view! { <Chip>{name}</Chip> }).collect();
     let groups = if chips.is_empty() {
         t!(single_sign_on.no_synced_groups).into_any()

@@ -135,3 +135,15 @@ async fn a_patch_with_a_wrong_operation_changes_nothing_and_says_why() {
     scim.delete("/Schemas").await.expect(405);
     scim.send("POST", "/Users", json!([])).await.expect(400);
 }
+
+#[tokio::test]
+async fn long_filters_and_lists_of_attributes_are_refused() {
+    let scim = scim().await;
+    for (field, value, says) in [
+        ("filter", json!(format!("userName co \"{}\"", "a".repeat(17_000))), "longer than 16 KiB"),
+        ("attributes", json!(vec!["userName"; 201]), "at most 200 attributes"),
+    ] {
+        let refused = scim.send("POST", "/Users/.search", json!({ field: value })).await.expect(400);
+        assert!(refused["detail"].to_string().contains(says), "{refused}");
+    }
+}

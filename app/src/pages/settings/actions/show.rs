@@ -15,9 +15,10 @@ use crate::components::settings::actions::{ACTION_FORM, ACTION_LABELS, ActionFie
 use crate::components::settings::{Chips, Destructive, Section, SettingsFrame};
 use crate::form::Typed;
 use crate::kit::{
-    Badge, Button, Card, Code, CodeBlock, CopyButton, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Notice,
+    Badge, Button, Card, Code, CodeBlock, CopyButton, ErrorSummary, Fact, Facts, Form, Glyph, LinkButton, Notice, Tone,
     Variant,
 };
+use crate::refused::quoted;
 use crate::server_functions::actions::{ArchiveAction, RestoreAction, UpdateAction};
 use crate::session::{Viewer, system, viewer};
 use crate::status::sentence;
@@ -55,6 +56,10 @@ fn body(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView
         _ => None,
     };
     let pipeline = (!archived && key.executor() == Executor::Caller).then(|| pipeline(&action));
+    let warnings: Vec<_> = action.warnings.iter().map(|warning| view! { <li>{quoted(warning)}</li> }).collect();
+    let warnings = (!warnings.is_empty()).then(
+        || view! { <Notice tone=Tone::Warn title=t!(own_actions.schema_warnings_title)><ul>{warnings}</ul></Notice> },
+    );
     let editable = stored.is_some();
     let edit = stored.map(|stored| view! { <EditAction name=title.clone() stored /> });
     let restore = archived.then(|| view! { <ArchivedNotice key may /> });
@@ -68,6 +73,7 @@ fn body(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView
             actions=actions.map(IntoAny::into_any)
         >
             {restore}
+            {warnings}
             <Card><Meaning action policies editable /></Card>
             {pipeline}
             {edit}
@@ -124,8 +130,10 @@ fn pipeline(action: &ActionView) -> impl IntoView + use<> {
         Some(Scope::Organization) | None => "",
     };
     let payload = if action.payload_schema.is_some() { "payload.json" } else { "change.txt" };
-    let text =
-        format!("countersign run --action {}{target} \\\n  --reason 'Why' --payload {payload} -- ./run.sh", action.key);
+    let text = format!(
+        "countersign run --action {}{target} \\\n  --reason 'Why' --payload {payload} --bind-command -- ./run.sh {payload}",
+        action.key
+    );
     let command = text.clone();
     view! {
         <Card title=t!(own_actions.pipeline_title) description=t!(own_actions.pipeline_description)>

@@ -68,7 +68,7 @@ pub async fn disconnect(system: &System, caller: &Caller, provider: Option<&str>
 }
 
 async fn as_owner(system: &System, caller: &Caller) -> Result<(Tx, Roster), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     caller.in_person(t!(errors.set_up_scim))?;
     let roster = facts::load_for_change(&tx, caller.organization).await?.roster;

@@ -2,7 +2,6 @@
 
 use super::{Change, Client, Lookup, Resource};
 use crate::accounts::providers::groups::MemberSync;
-use crate::requests::superseding::undisturbed;
 use crate::store::scim::groups::{self, WithUsers};
 use crate::store::scim::{removals, users};
 use crate::store::{events, providers};
@@ -30,12 +29,9 @@ pub async fn find(
 /// # Errors
 /// [`Error::Invalid`]; [`Error::Conflict`] where another group has the name.
 pub async fn create(system: &System, client: &Client, group: &Group) -> Result<Resource<Group>, Error> {
-    undisturbed(|| async {
-        let change = Change::begin(system, client).await?;
-        let group = change.new_resource(group.clone());
-        save(change, &Group::default(), group).await
-    })
-    .await
+    let change = Change::begin(system, client).await?;
+    let group = change.new_resource(group.clone());
+    save(change, &Group::default(), group).await
 }
 
 /// Changes a group: `edit` gets its attributes and gives the new ones.
@@ -48,13 +44,10 @@ pub async fn update(
     id: Uuid,
     edit: &(dyn Fn(&Group) -> Result<Group, Error> + Sync),
 ) -> Result<Resource<Group>, Error> {
-    undisturbed(|| async {
-        let change = Change::begin(system, client).await?;
-        let before = load(&change, id).await?;
-        let group = Resource { attributes: edit(&before.attributes)?, changed_at: system.now(), ..before };
-        save(change, &before.attributes, group).await
-    })
-    .await
+    let change = Change::begin(system, client).await?;
+    let before = load(&change, id).await?;
+    let group = Resource { attributes: edit(&before.attributes)?, changed_at: system.now(), ..before };
+    save(change, &before.attributes, group).await
 }
 
 /// Removes a group. Its people lose what it gave.
@@ -62,13 +55,10 @@ pub async fn update(
 /// # Errors
 /// [`Error::NotFound`].
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
-    undisturbed(|| async {
-        let change = Change::begin(system, client).await?;
-        let before = load(&change, id).await?;
-        groups::delete(&change.tx, id).await?;
-        finish(change, &before.attributes, &Group::default()).await
-    })
-    .await
+    let change = Change::begin(system, client).await?;
+    let before = load(&change, id).await?;
+    groups::delete(&change.tx, id).await?;
+    finish(change, &before.attributes, &Group::default()).await
 }
 
 async fn load(change: &Change<'_>, id: Uuid) -> Result<Resource<Group>, Error> {

@@ -22,7 +22,7 @@ pub(super) use member::{at_login, confirm_address};
 
 use super::Provider;
 use super::groups::MemberSync;
-use crate::break_glass::ending::Approved;
+use crate::break_glass::ending;
 use crate::store::scim::connections::{self, Connection};
 use crate::store::{Tx, facts, organizations};
 use crate::{Error, System, secret};
@@ -67,18 +67,16 @@ struct Change<'a> {
     system: &'a System,
     client: &'a Client,
     roster: Roster,
-    bypassed: Approved,
 }
 
 impl<'a> Change<'a> {
     async fn begin(system: &'a System, client: &'a Client) -> Result<Self, Error> {
         let Connection { organization, secret_hash, .. } = &client.connection;
         let tx = system.store.write().await?;
-        let bypassed = Approved::of_any(&tx, *organization, system.now()).await?;
         organizations::lock(&tx, *organization).await?;
         connections::by_hash(&tx, secret_hash).await?.ok_or(Error::Unauthenticated)?;
         let roster = facts::roster(&tx, *organization).await?;
-        Ok(Self { tx, system, client, roster, bypassed })
+        Ok(Self { tx, system, client, roster })
     }
 
     fn members(&self) -> MemberSync<'_> {
@@ -94,7 +92,7 @@ impl<'a> Change<'a> {
 
     /// Ends the break-glass sessions of people who lost the right to them, and commits.
     async fn commit(self) -> Result<(), Error> {
-        self.bypassed.end_lost(&self.tx, self.system, Actor::System).await?;
+        ending::end_lost_sessions(&self.tx, self.system, self.client.connection.organization, Actor::System).await?;
         self.tx.commit().await
     }
 }

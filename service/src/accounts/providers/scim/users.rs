@@ -2,7 +2,6 @@
 
 use super::{Change, Client, Lookup, Resource, member};
 use crate::directory::grants;
-use crate::requests::superseding::undisturbed;
 use crate::store::scim::users::{self, StoredUser};
 use crate::{Error, System, input};
 use governance::scim::User;
@@ -23,13 +22,10 @@ pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Resul
 /// [`Error::Invalid`], also where the last owner would be deactivated; [`Error::Conflict`] where another user has the name
 /// or the address.
 pub async fn create(system: &System, client: &Client, user: &User) -> Result<Resource<User>, Error> {
-    undisturbed(|| async {
-        let change = Change::begin(system, client).await?;
-        let active = user.active.unwrap_or(true);
-        let resource = change.new_resource(User { active: Some(active), ..user.clone() });
-        save(change, None, StoredUser { resource, active, member: None }).await
-    })
-    .await
+    let change = Change::begin(system, client).await?;
+    let active = user.active.unwrap_or(true);
+    let resource = change.new_resource(User { active: Some(active), ..user.clone() });
+    save(change, None, StoredUser { resource, active, member: None }).await
 }
 
 /// Changes a user: `edit` gets its attributes and gives the new ones.
@@ -42,15 +38,12 @@ pub async fn update(
     id: Uuid,
     edit: &(dyn Fn(&User) -> Result<User, Error> + Sync),
 ) -> Result<Resource<User>, Error> {
-    undisturbed(|| async {
-        let change = Change::begin(system, client).await?;
-        let before = load(&change, id).await?;
-        let attributes = edit(&before.resource.attributes)?;
-        let active = attributes.active.unwrap_or(before.active);
-        let resource = Resource { attributes, changed_at: system.now(), ..before.resource };
-        save(change, Some(&before), StoredUser { resource, active, member: before.member }).await
-    })
-    .await
+    let change = Change::begin(system, client).await?;
+    let before = load(&change, id).await?;
+    let attributes = edit(&before.resource.attributes)?;
+    let active = attributes.active.unwrap_or(before.active);
+    let resource = Resource { attributes, changed_at: system.now(), ..before.resource };
+    save(change, Some(&before), StoredUser { resource, active, member: before.member }).await
 }
 
 /// Removes a user. Its member is deactivated, and stays for the history.
@@ -58,17 +51,14 @@ pub async fn update(
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Invalid`] for the last owner.
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
-    undisturbed(|| async {
-        let change = Change::begin(system, client).await?;
-        let mut user = StoredUser { active: false, ..load(&change, id).await? };
-        let change = follow(change, &mut user).await?;
-        if let Some(member) = user.member.and_then(|id| change.roster.member(id)) {
-            member::leave_groups(change.members(), member).await?;
-        }
-        users::delete(&change.tx, id).await?;
-        change.commit().await
-    })
-    .await
+    let change = Change::begin(system, client).await?;
+    let mut user = StoredUser { active: false, ..load(&change, id).await? };
+    let change = follow(change, &mut user).await?;
+    if let Some(member) = user.member.and_then(|id| change.roster.member(id)) {
+        member::leave_groups(change.members(), member).await?;
+    }
+    users::delete(&change.tx, id).await?;
+    change.commit().await
 }
 
 async fn load(change: &Change<'_>, id: Uuid) -> Result<StoredUser, Error> {

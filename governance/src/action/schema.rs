@@ -1,0 +1,151 @@
+//! Checks of a payload schema that need no validator: parts that have no effect, and references that multiply the work.
+
+use crate::nearest::nearest;
+use crate::visible::one_line;
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+
+/// Keywords whose subschemas apply to the same value as the schema itself.
+const SAME_VALUE: &str = "allOf anyOf oneOf not if then else dependentSchemas dependencies";
+/// The other keywords with subschemas.
+const OTHER_VALUES: &str = "properties patternProperties additionalProperties unevaluatedProperties propertyNames items \
+    prefixItems additionalItems unevaluatedItems contains contentSchema $defs definitions";
+/// Keywords whose value maps names to subschemas.
+const MAPS: &str = "properties patternProperties dependentSchemas dependencies $defs definitions";
+/// Keywords without subschemas, from draft 4 to 2020-12.
+const PLAIN: &str = "type enum const required dependentRequired format pattern minimum maximum exclusiveMinimum \
+    exclusiveMaximum multipleOf minLength maxLength minItems maxItems uniqueItems minContains maxContains minProperties \
+    maxProperties contentEncoding contentMediaType title description default examples deprecated readOnly writeOnly id $id \
+    $schema $ref $anchor $comment $vocabulary $dynamicRef $dynamicAnchor $recursiveRef $recursiveAnchor";
+const FORMATS: &str = "date date-time time duration email idn-email hostname ipv4 ipv6 uri uri-reference uri-template iri \
+    iri-reference uuid regex json-pointer relative-json-pointer";
+
+/// How many subschemas can apply to one value, counting each way to reach them.
+pub const MAX_APPLICATIONS: u64 = 20_000;
+/// How many references and combinations can follow each other on one value.
+const MAX_CHAIN: usize = 200;
+const MAX_WARNINGS: usize = 10;
+const MAX_NAME_CHARS: usize = 60;
+
+fn has(list: &str, word: &str) -> bool {
+    list.split_whitespace().any(|known| known == word)
+}
+
+/// The subschemas directly under these keywords, each with its path from `schema`.
+fn children<'a>(schema: &'a Map<String, Value>, keywords: &str) -> Vec<(String, &'a Map<String, Value>)> {
+    let mut found = Vec::new();
+    for (keyword, value) in schema.iter().filter(|(keyword, _)| has(keywords, keyword)) {
+        match value {
+            Value::Object(map) if has(MAPS, keyword) => {
+                found.extend(map.iter().map(|(name, child)| (format!("{keyword}.{name}"), child)));
+            }
+            Value::Array(list) => {
+                found.extend(list.iter().enumerate().map(|(index, child)| (format!("{keyword}[{index}]"), child)));
+            }
+            child => found.push((keyword.clone(), child)),
+        }
+    }
+    found.into_iter().filter_map(|(path, child)| Some((path, child.as_object()?))).collect()
+}
+
+/// The schema and all its subschemas, each with a prefix for the paths of its keywords, such as `properties.name.`.
+fn subschemas(root: &Value) -> Vec<(String, &Map<String, Value>)> {
+    let mut all: Vec<_> = root.as_object().map(|root| (String::new(), root)).into_iter().collect();
+    let mut next = 0;
+    while let Some((prefix, schema)) = all.get(next).cloned() {
+        let below = [SAME_VALUE, OTHER_VALUES].into_iter().flat_map(|keywords| children(schema, keywords));
+        all.extend(below.map(|(path, child)| (format!("{prefix}{}.", one_line(&path, MAX_NAME_CHARS)), child)));
+        next += 1;
+    }
+    all
+}
+
+/// Returns a sentence for each unknown keyword or format: JSON Schema ignores them, so they check nothing.
+pub fn warnings(schema: &Value) -> Vec<String> {
+    let keywords = || [SAME_VALUE, OTHER_VALUES, PLAIN].into_iter().flat_map(str::split_whitespace);
+    let suggestion =
+        |meant: Option<&str>| meant.map(|meant| t!(actions.schema_did_you_mean, meant)).unwrap_or_default();
+    let warning = |prefix: &str, keyword: &str, value: &Value| {
+        let name = one_line(keyword, MAX_NAME_CHARS);
+        let path = format!("{prefix}{name}");
+        if !keyword.starts_with("x-") && !keywords().any(|known| known == keyword) {
+            return Some(t!(actions.schema_unknown_keyword, path, suggestion = suggestion(nearest(&name, keywords()))));
+        }
+        let format = value.as_str().filter(|format| keyword == "format" && !has(FORMATS, format))?;
+        let format = one_line(format, MAX_NAME_CHARS);
+        let suggestion = suggestion(nearest(&format, FORMATS.split_whitespace()));
+        Some(t!(actions.schema_unknown_format, format, path, suggestion))
+    };
+    let all = subschemas(schema);
+    let entries = all.iter().flat_map(|(prefix, schema)| schema.iter().map(move |entry| (prefix, entry)));
+    entries.filter_map(|(prefix, (keyword, value))| warning(prefix, keyword, value)).take(MAX_WARNINGS).collect()
+}
+
+/// Whether references make more than [`MAX_APPLICATIONS`] subschemas apply to one value, or form an overlong chain. Recursion
+/// into parts of the value doesn't count, because the payload's depth limits it.
+pub fn multiplies_work(root: &Value) -> bool {
+    let mut counts = BTreeMap::new();
+    subschemas(root).iter().any(|(_, schema)| applications(root, schema, 0, &mut counts) > MAX_APPLICATIONS)
+}
+
+/// Follows only references that are JSON Pointers. The limits of the check itself cover the others.
+fn applications(
+    root: &Value,
+    schema: &Map<String, Value>,
+    depth: usize,
+    counts: &mut BTreeMap<*const Map<String, Value>, u64>,
+) -> u64 {
+    if let Some(count) = counts.get(&std::ptr::from_ref(schema)) {
+        return *count;
+    }
+    if depth > MAX_CHAIN {
+        return u64::MAX;
+    }
+    // Validators stop at a cycle, so it counts once.
+    counts.insert(schema, 1);
+    let pointer = schema.get("$ref").and_then(Value::as_str).and_then(|reference| reference.strip_prefix('#'));
+    let referred = pointer.and_then(|pointer| root.pointer(pointer)?.as_object());
+    let applied = children(schema, SAME_VALUE).into_iter().map(|(_, child)| child).chain(referred);
+    let count = applied.map(|child| applications(root, child, depth + 1, counts)).fold(1, u64::saturating_add);
+    counts.insert(schema, count);
+    count
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn unknown_keywords_and_formats_are_named_with_their_path() {
+        let schema = json!({ "require": ["a"], "properties": { "until": { "format": "datetime", "x-note": 1 } } });
+        assert_eq!(
+            warnings(&schema),
+            [
+                "`require` isn't a keyword of JSON Schema, so it checks nothing. Did you mean `required`?",
+                "The format `datetime` at `properties.until.format` is unknown, so it checks nothing. Did you mean `date-time`?"
+            ]
+        );
+        assert_eq!(warnings(&json!({ "flag": "checkout", "percent": 5 })).len(), 2, "an example isn't a schema");
+    }
+
+    #[test]
+    fn names_of_properties_and_values_are_not_keywords() {
+        let schema = json!({ "properties": { "flag": { "const": { "any": 1 }, "default": { "other": 2 } } } });
+        assert_eq!(warnings(&schema), [""; 0]);
+    }
+
+    #[test]
+    fn doubling_references_multiply_work_and_recursion_does_not() {
+        let doubling = |levels: usize| {
+            let next = |level: usize| json!({ "$ref": format!("#/$defs/{}", level + 1) });
+            let level = |level: usize| (level.to_string(), json!({ "allOf": [next(level), next(level)] }));
+            let definitions: Map<_, _> = (0..levels).map(level).chain([(levels.to_string(), json!({}))]).collect();
+            json!({ "$defs": definitions, "properties": { "a": { "$ref": "#/$defs/0" } } })
+        };
+        assert!(!multiplies_work(&doubling(8)));
+        assert!(multiplies_work(&doubling(24)) && multiplies_work(&doubling(300)));
+        let node = json!({ "properties": { "child": { "$ref": "#" } } });
+        assert!(!multiplies_work(&json!({ "anyOf": [node, node] })));
+    }
+}

@@ -1,0 +1,105 @@
+//! The limits of one run of the validator. The library has none and can't be interrupted, so each access to the payload is
+//! charged here, and the thread unwinds when a limit is reached.
+
+use std::cell::Cell;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::time::{Duration, Instant};
+
+/// A step is one access to a value. Counting steps gives the same answer on a slow machine and a fast one.
+const BASE_STEPS: u64 = 1_000_000;
+const STEPS_PER_PAYLOAD_BYTE: u64 = 20;
+
+/// The limit for steps that take long, such as matching a pattern.
+const TIMEOUT: Duration = Duration::from_secs(10);
+const STEPS_BETWEEN_CLOCK_READS: u64 = 4096;
+
+/// Matching a text costs up to its length times the size of the pattern, and can't be interrupted.
+const MAX_MATCH_COST: u64 = 200_000_000;
+
+/// How many bytes of a text count as one step.
+pub(super) const BYTES_PER_STEP: u64 = 64;
+
+/// The memory for errors. Each can hold keys of the payload and a part of the schema, besides its paths.
+const MAX_ERROR_BYTES: u64 = 16 * 1024 * 1024;
+const ERROR_OVERHEAD_BYTES: u64 = 8 * 1024;
+
+/// A quarter of the thread's stack.
+const MAX_STACK_BYTES: usize = super::STACK_BYTES / 4;
+
+#[derive(Clone, Copy)]
+pub(super) struct Budget {
+    steps: u64,
+    errors: u64,
+    /// The size of the schema's largest pattern.
+    pattern_size: u64,
+    deadline: Instant,
+    stack_start: usize,
+}
+
+/// A limit was reached.
+#[derive(Debug)]
+pub(super) struct OverBudget;
+
+thread_local! {
+    static BUDGET: Cell<Option<Budget>> = const { Cell::new(None) };
+}
+
+impl Budget {
+    pub(super) fn new(payload_bytes: usize, schema_bytes: usize, pattern_size: u64) -> Self {
+        let (payload_bytes, schema_bytes) = (payload_bytes as u64, schema_bytes as u64);
+        Self {
+            steps: BASE_STEPS + STEPS_PER_PAYLOAD_BYTE * payload_bytes,
+            errors: MAX_ERROR_BYTES / (payload_bytes + schema_bytes + ERROR_OVERHEAD_BYTES),
+            pattern_size,
+            deadline: Instant::now() + TIMEOUT,
+            stack_start: stack_position(),
+        }
+    }
+
+    /// Runs `work` with all steps of this budget. Several runs share the deadline.
+    pub(super) fn run<T>(self, work: impl FnOnce() -> T) -> Result<T, OverBudget> {
+        BUDGET.set(Some(self));
+        let result = catch_unwind(AssertUnwindSafe(work));
+        BUDGET.set(None);
+        result.map_err(|panic| if panic.is::<OverBudget>() { OverBudget } else { resume_unwind(panic) })
+    }
+}
+
+fn stack_position() -> usize {
+    let marker = 0_u8;
+    std::ptr::from_ref(std::hint::black_box(&marker)).addr()
+}
+
+/// Unwinds to [`Budget::run`]. Unlike `panic!`, it logs nothing.
+fn stop() -> ! {
+    resume_unwind(Box::new(OverBudget))
+}
+
+pub(super) fn charge(steps: u64) {
+    let Some(budget) = BUDGET.get() else { return };
+    let Some(left) = budget.steps.checked_sub(steps) else { stop() };
+    let reads_clock = left / STEPS_BETWEEN_CLOCK_READS != budget.steps / STEPS_BETWEEN_CLOCK_READS;
+    if stack_position().abs_diff(budget.stack_start) > MAX_STACK_BYTES
+        || reads_clock && Instant::now() > budget.deadline
+    {
+        stop();
+    }
+    BUDGET.set(Some(Budget { steps: left, ..budget }));
+}
+
+/// Charges for a text that the schema's largest pattern may be matched against. Most matches cost far less than they could, so
+/// the worst case only limits a single one, and the deadline their sum.
+pub(super) fn charge_text(text: &str) {
+    let Some(budget) = BUDGET.get() else { return };
+    let worst_cost = budget.pattern_size.saturating_mul(text.len() as u64);
+    if worst_cost > MAX_MATCH_COST || worst_cost > 0 && Instant::now() > budget.deadline {
+        stop();
+    }
+    charge(1 + text.len() as u64 / BYTES_PER_STEP);
+}
+
+pub(super) fn charge_error() {
+    let Some(budget) = BUDGET.get() else { return };
+    let Some(errors) = budget.errors.checked_sub(1) else { stop() };
+    BUDGET.set(Some(Budget { errors, ..budget }));
+}

@@ -1,0 +1,164 @@
+//! The payload as the validator sees it: its text, read in place, with each access charged to the [budget](super::budget).
+
+use super::budget::{BYTES_PER_STEP, charge, charge_error, charge_text};
+use jsonschema::JsonType;
+use jsonschema::json::{Array, Json, JsonNumber, JsonText, JsonTextNode, Node, NodeIdentity, Object};
+use jsonschema_value::LazyInstance;
+use serde_json::Value;
+use std::borrow::Cow;
+use std::collections::HashSet;
+use std::hash::{BuildHasher, RandomState};
+
+pub(super) struct MeteredJson;
+
+/// A value, object or array of [`JsonText`].
+#[derive(Clone, Copy)]
+pub(super) struct Metered<T>(pub T);
+
+type TextObject<'a> = <JsonTextNode<'a> as Node<'a, JsonText>>::Object;
+type TextArray<'a> = <JsonTextNode<'a> as Node<'a, JsonText>>::Array;
+type MeteredNode<'a> = Metered<JsonTextNode<'a>>;
+
+impl Json for MeteredJson {
+    type Node<'a> = MeteredNode<'a>;
+    type PreparedKey = String;
+    type StringBuffer = <JsonText as Json>::StringBuffer;
+
+    const KEYS_PER_LOOKUP: usize = JsonText::KEYS_PER_LOOKUP;
+    const MEMBERS_PER_PROPERTY: usize = JsonText::MEMBERS_PER_PROPERTY;
+    const ACYCLIC: bool = true;
+
+    fn prepare_key(key: &str) -> String {
+        key.to_owned()
+    }
+
+    fn with_string_node<T>(buffer: &mut Self::StringBuffer, text: &str, work: impl FnOnce(Self::Node<'_>) -> T) -> T {
+        JsonText::with_string_node(buffer, text, |node| work(Metered(node)))
+    }
+}
+
+impl<T> Metered<T> {
+    fn step(&self) -> &T {
+        charge(1);
+        &self.0
+    }
+}
+
+impl<'a> Node<'a, MeteredJson> for MeteredNode<'a> {
+    type Object = MeteredObject<'a>;
+    type Array = MeteredArray<'a>;
+    type Number = serde_json::Number;
+
+    fn as_object(&self) -> Option<Self::Object> {
+        self.step().as_object().map(MeteredObject)
+    }
+
+    fn as_array(&self) -> Option<Self::Array> {
+        self.step().as_array().map(MeteredArray)
+    }
+
+    fn as_string(&self) -> Option<Cow<'a, str>> {
+        self.step().as_string().inspect(|text| charge_text(text))
+    }
+
+    fn as_number(&self) -> Option<Self::Number> {
+        self.step().as_number()
+    }
+
+    fn as_boolean(&self) -> Option<bool> {
+        self.step().as_boolean()
+    }
+
+    fn is_null(&self) -> bool {
+        self.step().is_null()
+    }
+
+    fn json_type(&self) -> JsonType {
+        self.step().json_type()
+    }
+
+    fn string_length(&self) -> Option<u64> {
+        self.step().string_length().inspect(|length| charge(length / BYTES_PER_STEP))
+    }
+
+    fn equals_value(&self, expected: &Value) -> bool {
+        // Comparing a text can take as long as measuring it.
+        self.string_length();
+        self.0.equals_value(expected)
+    }
+
+    fn to_value(&self) -> Cow<'a, Value> {
+        self.step().to_value()
+    }
+
+    /// Called once for each error. Errors never show the value, which can be a secret, so they get no copy of it.
+    fn lazy_value(&self) -> LazyInstance<'a> {
+        charge_error();
+        LazyInstance::Ready(Cow::Owned(Value::Null))
+    }
+
+    fn identity(&self) -> Option<NodeIdentity> {
+        self.step().identity()
+    }
+}
+
+pub(super) struct MeteredObject<'a>(TextObject<'a>);
+
+impl<'a> Object<'a, MeteredJson> for MeteredObject<'a> {
+    type Node = MeteredNode<'a>;
+    type MemberName = Cow<'a, str>;
+    type MembersIter = Box<dyn Iterator<Item = (Cow<'a, str>, Self::Node)> + 'a>;
+
+    fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    fn get(&self, key: &String) -> Option<Self::Node> {
+        charge(1 + self.0.len() as u64 / 4);
+        self.0.get(key).map(Metered)
+    }
+
+    fn members(&self) -> Self::MembersIter {
+        Box::new(self.0.members().inspect(|(name, _)| charge_text(name)).map(|(name, value)| (name, Metered(value))))
+    }
+}
+
+pub(super) struct MeteredArray<'a>(TextArray<'a>);
+
+impl<'a> Array<'a, MeteredJson> for MeteredArray<'a> {
+    type Node = MeteredNode<'a>;
+    type ElementsIter = Box<dyn Iterator<Item = Self::Node> + 'a>;
+
+    fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    fn elements(&self) -> Self::ElementsIter {
+        Box::new(self.0.elements().inspect(|_| charge(1)).map(Metered))
+    }
+
+    /// Compares keyed hashes of 128 bits. The library would build all items in memory, at up to 100 times their size.
+    fn is_unique(&self) -> bool {
+        let keys = [RandomState::new(), RandomState::new()];
+        let mut seen = HashSet::new();
+        self.0.elements().all(|item| seen.insert(keys.each_ref().map(|key| hash(item, key))))
+    }
+}
+
+/// Equal JSON values have equal hashes: `1` and `1.0`, and objects with their keys in any order.
+fn hash(node: JsonTextNode<'_>, key: &RandomState) -> u64 {
+    charge(1);
+    if let Some(object) = node.as_object() {
+        let members = object.members().map(|(name, value)| key.hash_one((name, hash(value, key))));
+        key.hash_one(("object", members.fold(0, u64::wrapping_add)))
+    } else if let Some(array) = node.as_array() {
+        array.elements().fold(key.hash_one("array"), |earlier, item| key.hash_one((earlier, hash(item, key))))
+    } else if let Some(number) = node.as_number() {
+        let double = JsonNumber::as_f64(&number).unwrap_or_default();
+        let integer = number.as_i128().or((double.fract() == 0.0 && double.abs() < 1e38).then_some(double as i128));
+        key.hash_one(("number", integer.ok_or(double.to_bits())))
+    } else {
+        let text = node.as_string().inspect(|text| charge(text.len() as u64 / BYTES_PER_STEP));
+        key.hash_one((text, node.as_boolean()))
+    }
+}

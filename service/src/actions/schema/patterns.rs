@@ -1,0 +1,60 @@
+//! The regular expressions of a schema, and what matching them can cost.
+
+use serde_json::Value;
+
+/// Look-around and back references can read a text many times over.
+const BACKTRACKING_FACTOR: u64 = 100;
+
+pub(super) fn all(schema: &Value) -> Vec<&str> {
+    match schema {
+        Value::Array(items) => items.iter().flat_map(all).collect(),
+        Value::Object(fields) => {
+            let own = fields.get("pattern").and_then(Value::as_str);
+            let names =
+                fields.get("patternProperties").and_then(Value::as_object).into_iter().flat_map(|map| map.keys());
+            own.into_iter().chain(names.map(String::as_str)).chain(fields.values().flat_map(all)).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Estimates the worst cost of a pattern for each byte of text: its length with counted repetitions written out.
+pub(super) fn size(pattern: &str) -> u64 {
+    let (mut size, mut last, mut outer) = (0_u64, 0_u64, Vec::new());
+    let mut backtracks = ["(?=", "(?!", "(?<=", "(?<!", "(?>"].iter().any(|start| pattern.contains(start));
+    let mut chars = pattern.chars();
+    while let Some(character) = chars.next() {
+        match character {
+            '(' => outer.push(std::mem::take(&mut size)),
+            ')' => (last, size) = (size, size.saturating_add(outer.pop().unwrap_or_default())),
+            '{' => {
+                let bounds: String = chars.by_ref().take_while(|next| *next != '}').collect();
+                let count = bounds.split(',').filter_map(|bound| bound.trim().parse::<u64>().ok()).max().unwrap_or(1);
+                size = size.saturating_add(last.saturating_mul(count.saturating_sub(1)));
+                last = last.saturating_mul(count);
+            }
+            _ => {
+                if character == '\\' {
+                    backtracks |= matches!(chars.next(), Some('1'..='9' | 'k'));
+                } else if character == '[' {
+                    while chars.next().is_some_and(|next| next != ']' && (next != '\\' || chars.next().is_some())) {}
+                }
+                (last, size) = (1, size.saturating_add(1));
+            }
+        }
+    }
+    if backtracks { size.saturating_mul(BACKTRACKING_FACTOR) } else { size }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::size;
+
+    #[test]
+    fn repetitions_add_up_and_nested_ones_multiply() {
+        assert_eq!(size("[0-9a-f]{8}-[0-9a-f]{4}"), 13);
+        assert_eq!(size("((ab){10}c){1,20}"), 420);
+        assert_eq!(size(r"[\]{99}]\{9}"), 4);
+        assert_eq!(size(r"(a)\1"), 200);
+    }
+}

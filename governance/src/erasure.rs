@@ -7,8 +7,9 @@
 //! The words here must match those in stored events, so they stay in the code.
 
 use crate::ids::MemberId;
-use crate::names::same;
-use crate::people::CodeHost;
+use crate::letters::unaccented;
+use crate::names::{key, same};
+use crate::people::{CodeHost, starter_name};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::cmp::Reverse;
@@ -42,7 +43,8 @@ const SETTINGS: [&str; 3] = ["organization ", "org role ", "single sign-on"];
 const TOLD: [&str; 3] = ["change", "filter", "message"];
 
 /// The fields that hold what somebody wrote.
-const WRITTEN: [&str; 8] = ["account", "because", "comment", "followUps", "justification", "note", "reason", "what"];
+const WRITTEN: [&str; 9] =
+    ["account", "because", "comment", "detail", "followUps", "justification", "note", "reason", "what"];
 
 /// What a change begins with in which someone set their name at a code host: "set their name at GitHub to octocat".
 const ACCOUNT_SET: &str = "set their name at ";
@@ -115,12 +117,15 @@ impl Person {
 
     /// Whether a job that gives these names for who started it means them.
     pub fn started(&self, names: &str) -> bool {
-        names.split(',').map(str::trim).any(|name| {
+        let means_them = |text: &str| {
+            let name = starter_name(text);
             let known = |account: &String| {
-                same(account, name) || account.split_once(':').is_some_and(|(_, without_host)| same(without_host, name))
+                let without_host = account.split_once(':').map_or("", |(_, name)| name);
+                same(account, &name) || same(without_host, &name)
             };
-            self.emails.iter().any(|email| same(email, name)) || self.accounts.iter().any(known)
-        })
+            self.accounts.iter().any(known) || self.emails.iter().any(|email| same(email, &name))
+        };
+        names.split(',').any(means_them) || self.line(names) != names
     }
 
     /// The words of an event without their personal data; `None` where there is none. `by` is who did it.
@@ -142,6 +147,10 @@ impl Person {
 
     /// A text in which people are only named, such as the name of a token, without their name and address.
     pub fn line(&self, text: &str) -> String {
+        self.replace_names(text, strip_name)
+    }
+
+    fn replace_names(&self, text: &str, strip_name: for<'a> fn(&'a str, &str) -> Option<&'a str>) -> String {
         let theirs = self.names.iter().chain(&self.emails).map(|name| (name, true));
         let mut known: Vec<(&String, bool)> = theirs.chain(self.others.iter().map(|name| (name, false))).collect();
         known.retain(|(name, _)| !name.is_empty());
@@ -151,9 +160,8 @@ impl Person {
         while !rest.is_empty() {
             let begins = !out.ends_with(char::is_alphanumeric);
             let found = known.iter().filter(|_| begins).find_map(|(name, theirs)| {
-                let after =
-                    rest.strip_prefix(name.as_str()).filter(|after| !after.starts_with(char::is_alphanumeric))?;
-                Some((if *theirs { self.alias() } else { (*name).clone() }, after))
+                let after = strip_name(rest, name).filter(|after| !after.starts_with(char::is_alphanumeric))?;
+                Some((if *theirs { self.alias() } else { rest[..rest.len() - after.len()].to_owned() }, after))
             });
             if let Some((name, after)) = found {
                 out.push_str(&name);
@@ -192,7 +200,10 @@ impl Person {
 
     /// What Countersign wrote about a change. In one of their own, their names at code hosts can stand, too.
     fn told(&self, text: &str, own: bool) -> String {
-        let text = self.line(text);
+        // In a sentence, a name of one word, such as Max, can also be an ordinary word. So its capitals must match.
+        let text = self.replace_names(text, |text, name| {
+            if name.contains([' ', '@']) { strip_name(text, name) } else { text.strip_prefix(name) }
+        });
         if !own {
             return text;
         }
@@ -234,6 +245,21 @@ impl Person {
             Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => value.clone(),
         }
     }
+}
+
+/// Returns the rest of a text that starts with a name, in any capitals and however its accents were typed.
+fn strip_name<'a>(text: &'a str, name: &str) -> Option<&'a str> {
+    if text.starts_with(char::is_whitespace) {
+        return None;
+    }
+    let name = key(name);
+    let first = unaccented(&name).chars().next();
+    if unaccented(&key(&text[..text.ceil_char_boundary(1)])).chars().next() != first {
+        return None;
+    }
+    // A letter has at most a few accents.
+    let ends = text.char_indices().map(|(start, letter)| start + letter.len_utf8()).take(3 * name.chars().count());
+    ends.into_iter().find(|end| key(&text[..*end]) == name).map(|end| &text[end..])
 }
 
 /// The id that a reference to a member, or to anything else, has.

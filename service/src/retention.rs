@@ -34,10 +34,9 @@ pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> 
 /// # Errors
 /// A missing permission, [`Error::Invalid`] with the fields of [`Retention`].
 pub async fn change(system: &System, caller: &Caller, wanted: Retention) -> Result<Retention, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     let after = wanted.check()?;
-    organizations::lock(&tx, caller.organization).await?;
     let before = store::show(&tx, caller.organization).await?;
     if before != after {
         store::change(&tx, caller.organization, after).await?;
@@ -141,11 +140,14 @@ pub async fn remove(system: &System, outdated: &Outdated) -> Result<(), Error> {
     let Outdated { organization, months, requests } = outdated;
     let ids: Vec<RequestId> = requests.iter().map(|(id, ..)| *id).collect();
     let tx = system.store.write().await?;
+    organizations::lock(&tx, organization.id).await?;
     let count = store::remove(&tx, &ids, *months, system.now()).await?;
     if count > 0 {
         let happening = Happening::PayloadsRemoved { count, months: *months };
         let subject = t!(subjects.organization, name = organization.name);
         events::tell_of(&tx, system, organization.id, Actor::System, subject, happening).await?;
     }
-    tx.commit().await
+    tx.commit().await?;
+    system.store.empty_write_ahead_log().await;
+    Ok(())
 }

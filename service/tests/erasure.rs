@@ -500,6 +500,7 @@ async fn payloads_go_after_some_months_and_their_digests_stay() {
     assert_eq!(signed["signed"]["sha256"], Hash(Sha256::digest(&lines[0]).into()).to_string());
 
     retention::remove(system, &outdated).await.unwrap();
+    assert!(!is_in_files(&world, "12345678901234567890123"));
     assert!(retention::outdated(system).await.unwrap().is_none());
     let left = requests::show(system, di, old).await.unwrap().payload;
     assert_eq!((left.digest, left.media_type), (digest, None));
@@ -509,4 +510,56 @@ async fn payloads_go_after_some_months_and_their_digests_stay() {
     assert_eq!(told.last().unwrap(), "Countersign removed the payloads of 1 request after 1 month [organization Acme]");
     retention::remove(system, &outdated).await.unwrap();
     assert_eq!(world.told(di).await, told, "another process was faster");
+}
+
+/// Whether the files of a SQLite database have this text anywhere.
+fn is_in_files(world: &World, text: &str) -> bool {
+    let Some(file) = world.database.url.strip_prefix("sqlite://") else { return false };
+    // Through another process, because closing the file in this one would release SQLite's locks on it.
+    let folder = std::path::Path::new(file).parent().unwrap();
+    std::process::Command::new("grep").args(["-rqaiF", text]).arg(folder).status().unwrap().success()
+}
+
+#[tokio::test]
+async fn an_erased_person_is_gone_from_jobs_tokens_results_deliveries_and_the_file() {
+    let (world, cast) = world_with_cast().await;
+    let (system, di) = (&world.system, &cast.di);
+    let hook = serde_json::json!({ "name": "All", "url": "https://hooks.example.com/", "events": ["*"] });
+    webhooks::create(system, di, serde_json::from_value(hook).unwrap(), None).await.unwrap();
+    let zoe = world.join(di, "zoe.quimby@example.com", &["admin"]).await;
+    rename(&world, &cast, &zoe, "Zoë Quimby").await;
+    let token =
+        TokenBody { name: "zoë quimby laptop".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
+    tokens::issue(system, &zoe, token, None).await.unwrap();
+    let pipeline = world.token(di, &["requests.open"]).await;
+    for starter in ["Zoë Quimby <zoe.quimby@example.com>", "Zoë Quimby"] {
+        let job = OpenBody { triggered_by: Some(starter.into()), ..deployment() };
+        requests::open(system, &pipeline, job, None).await.unwrap();
+    }
+    let request = requests::open(system, &zoe, deployment(), None).await.unwrap().request;
+    let claim = serde_json::from_value(serde_json::json!({ "payloadDigest": request.payload.digest })).unwrap();
+    let claim = requests::claim(system, &zoe, request.id, claim, None).await.unwrap();
+    let result = serde_json::json!({ "claimId": claim.claim_id, "status": "failed", "detail": "Private result" });
+    requests::report(system, &zoe, request.id, serde_json::from_value(result).unwrap()).await.unwrap();
+    for _ in 0..30 {
+        requests::comment(system, &zoe, request.id, "Private comment", None).await.unwrap();
+    }
+    // Deliveries are put together while she is erased, too.
+    let deliver = async || {
+        for _ in 0..8 {
+            sending::take(system, &[]).await.unwrap();
+        }
+    };
+    deliver().await;
+    let words = ["quimby", "private result", "private comment"];
+    for word in words {
+        assert!(!found(&world, word).await.is_empty(), "{word}");
+    }
+    tokio::join!(Box::pin(erase(&world, &cast, zoe.member, "Zoë Quimby", true)), Box::pin(deliver()));
+    deliver().await;
+    for word in words {
+        assert_eq!(found(&world, word).await, [""; 0], "{word}");
+        assert!(!is_in_files(&world, word), "{word}");
+    }
+    intact(&world, &cast, &key(&world, &cast).await).await;
 }

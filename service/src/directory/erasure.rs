@@ -8,7 +8,7 @@ use super::{grants, members};
 use crate::audit::signing_key;
 use crate::store::erasures::{self, OpenErasure};
 use crate::store::scim::{connections, users};
-use crate::store::{Tx, events, facts, organizations};
+use crate::store::{Tx, events, facts};
 use crate::{Caller, Error, System, delegations};
 use governance::audit::SigningKey;
 use governance::event::Happening;
@@ -29,13 +29,12 @@ pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &Erasur
     erasable(&tx, system, caller, id, body).await?;
     drop(tx);
     let key = signing_key(system).await?;
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
+    let (member, roster, reason) = erasable(&tx, system, caller, id, body).await?;
     if body.texts {
         erasures::erase_texts(&tx, id).await?;
     }
-    organizations::lock(&tx, caller.organization).await?;
-    let (member, roster, reason) = erasable(&tx, system, caller, id, body).await?;
     let (texts, now) = (body.texts, system.now());
     delegations::end_of_member(&tx, system, caller.organization, caller.actor(), id, &roster).await?;
     let person = erasures::begin(&tx, caller.organization, &member, &roster, texts, now).await?;
@@ -83,7 +82,7 @@ async fn erasable(
 /// The database cannot be read or written; [`Error::Conflict`] where there is something to do and no key.
 pub async fn run(system: &System) -> Result<(), Error> {
     if erasures::open(&system.store.read().await?).await?.is_empty() {
-        return Ok(());
+        return scrub(system).await;
     }
     finish(system, &signing_key(system).await?).await
 }
@@ -93,7 +92,22 @@ async fn finish(system: &System, key: &SigningKey) -> Result<(), Error> {
     for erasure in open {
         go_through_log(system, erasure, key).await?;
     }
-    Ok(())
+    scrub(system).await
+}
+
+/// Removes leftover copies from the database file: also after a crash, and for erasures of earlier releases.
+async fn scrub(system: &System) -> Result<(), Error> {
+    let members = erasures::unscrubbed(&system.store.read().await?).await?;
+    if members.is_empty() {
+        return Ok(());
+    }
+    // A failure is logged and not retried, because each attempt makes all writers wait.
+    system.store.rebuild_file().await;
+    let tx = system.store.write().await?;
+    for member in members {
+        erasures::mark_scrubbed(&tx, member).await?;
+    }
+    tx.commit().await
 }
 
 async fn go_through_log(system: &System, mut erasure: OpenErasure, key: &SigningKey) -> Result<(), Error> {

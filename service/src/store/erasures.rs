@@ -6,26 +6,26 @@
 //! This is the one place where rows of `events` change. The database allows nothing else than what is done here.
 
 use super::entities::{
-    account_links, account_mails, break_glass_sessions, delegations, deliveries, delivery_attempts, environments,
-    erasures as rows, events, factors, invitations, known_browsers, logins, mails, members, muted_notifications,
-    organizations, pipeline_sessions, provider_links, quiet_hours, recovery_codes, requests, reviews, tokens,
-    unmailed_notifications,
+    account_links, account_mails, break_glass_sessions, delegations, environments, erasures as rows, events, factors,
+    invitations, known_browsers, logins, mails, members, muted_notifications, organizations, pipeline_sessions,
+    provider_links, quiet_hours, recovery_codes, requests, reviews, tokens, unmailed_notifications,
 };
 use super::facts::snapshot;
 use super::logins::Login;
-use super::search::containing;
-use super::{Tx, audit, json, scim, sessions};
+use super::{Tx, audit, deliveries, json, scim, sessions};
 use crate::Error;
 use governance::Timestamp;
 use governance::audit::{Seal, SigningKey};
 use governance::erasure::{ERASED_TEXT, Person};
 use governance::event::{EventKind, Happening};
 use governance::ids::{EventId, LoginId, MemberId, OrganizationId};
+use governance::names;
 use governance::people::{Member, Roster};
+use governance::request::State;
 use sea_orm::sea_query::{CaseStatement, Expr, ExprTrait, Query};
 use sea_orm::{
-    ActiveModelTrait, ColumnTrait, Condition, ConnectionTrait, DatabaseBackend, EntityTrait, FromQueryResult,
-    IntoActiveModel, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+    ActiveModelTrait, ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, FromQueryResult, IntoActiveModel,
+    PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
 };
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -71,8 +71,7 @@ pub async fn is_erased(tx: &Tx, member: MemberId) -> Result<bool, Error> {
     Ok(rows::Entity::find().filter(rows::Column::MemberId.eq(member.0)).count(&**tx).await? > 0)
 }
 
-/// Replaces the reasons and comments that a member wrote. Call it before the organization is locked: whoever changes a
-/// request locks that first.
+/// Replaces the reasons, comments and results that a member wrote.
 ///
 /// # Errors
 /// Only internal ones.
@@ -85,6 +84,7 @@ pub async fn erase_texts(tx: &Tx, member: MemberId) -> Result<(), Error> {
         .filter(requests::Column::Reason.ne(""))
         .exec(&**tx)
         .await?;
+    erase_results(tx, member).await?;
     reviews::Entity::update_many()
         .col_expr(reviews::Column::Comment, erased())
         .filter(reviews::Column::MemberId.eq(member.0))
@@ -103,6 +103,29 @@ pub async fn erase_texts(tx: &Tx, member: MemberId) -> Result<(), Error> {
             .filter(text.ne(""))
             .exec(&**tx)
             .await?;
+    }
+    Ok(())
+}
+
+/// A request's state holds the result, and only its event says who reported it.
+async fn erase_results(tx: &Tx, member: MemberId) -> Result<(), Error> {
+    let reported = events::Entity::find()
+        .select_only()
+        .column(events::Column::RequestId)
+        .filter(events::Column::ActorId.eq(member.0))
+        .filter(events::Column::Kind.is_in([EventKind::RequestSucceeded.key(), EventKind::RequestFailed.key()]));
+    let states = requests::Entity::find().select_only().columns([requests::Column::Id, requests::Column::StateDetail]);
+    let states = states.filter(requests::Column::Id.in_subquery(reported.into_query()));
+    for (id, state) in states.into_tuple::<(Uuid, String)>().all(&**tx).await? {
+        let mut state: State = json::read(&state)?;
+        if let State::Succeeded { detail, .. } | State::Failed { detail, .. } = &mut state
+            && !detail.is_empty()
+        {
+            ERASED_TEXT.clone_into(detail);
+            let erased =
+                requests::Entity::update_many().col_expr(requests::Column::StateDetail, json::write(&state)?.into());
+            erased.filter(requests::Column::Id.eq(id)).exec(&**tx).await?;
+        }
     }
     Ok(())
 }
@@ -138,7 +161,7 @@ pub async fn begin(
     }
     let others = roster.members().filter(|other| other.id != member.id).map(|other| &other.name);
     let others = others.chain(roster.service_accounts().map(|account| &account.name));
-    let similar = |other: &&String| person.names.iter().any(|name| other.contains(name));
+    let similar = |other: &&String| person.names.iter().any(|name| names::key(other).contains(&names::key(name)));
     person.others = others.filter(similar).cloned().collect();
     erase_login(tx, member.id, now).await?;
     members::Entity::update_many()
@@ -438,35 +461,24 @@ async fn refer(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Error> {
 /// Only internal ones.
 pub async fn finish(tx: &Tx, open: &OpenErasure) -> Result<(), Error> {
     let OpenErasure { organization, person, .. } = open;
-    let known = || {
-        let all = person.names.iter().chain(&person.emails).chain(&person.accounts);
-        all.filter(|name| !name.is_empty())
-    };
-    let names = |column: Expr| {
-        known().fold(Condition::any(), |any, name| {
-            // In JSON, some characters are escaped.
-            let quoted = Value::from(name.as_str()).to_string();
-            let escaped = quoted.trim_start_matches('"').strip_suffix('"').unwrap_or_default();
-            any.add(containing(column.clone(), name)).add(containing(column.clone(), escaped))
-        })
-    };
-    let of_organization = || deliveries::Column::OrganizationId.eq(organization.0);
-    let sent = deliveries::Entity::find().select_only().column(deliveries::Column::Id).filter(of_organization());
-    delivery_attempts::Entity::update_many()
-        .col_expr(delivery_attempts::Column::Response, Expr::value(""))
-        .filter(delivery_attempts::Column::DeliveryId.in_subquery(sent.into_query()))
-        .filter(names(Expr::col(delivery_attempts::Column::Response)))
-        .exec(&**tx)
-        .await?;
-    // What still has to be sent is put together again.
-    deliveries::Entity::update_many()
-        .col_expr(deliveries::Column::Body, Expr::value(None::<String>))
-        .filter(of_organization())
-        .filter(deliveries::Column::EventId.is_not_null())
-        .filter(names(Expr::col(deliveries::Column::Body)))
-        .exec(&**tx)
-        .await?;
+    deliveries::erase(tx, *organization, person).await?;
     let forgotten = rows::Entity::update_many().col_expr(rows::Column::Person, Expr::value(None::<String>));
     forgotten.filter(rows::Column::MemberId.eq(person.member.0)).exec(&**tx).await?;
+    Ok(())
+}
+
+/// The value of `searched` once no copy of the erased data is left in the database file.
+const SCRUBBED: i64 = -1;
+
+/// The members whose erasure is finished, but whose data can still be in unused parts of the database file.
+pub async fn unscrubbed(tx: &Tx) -> Result<Vec<Uuid>, Error> {
+    let finished =
+        rows::Entity::find().filter(rows::Column::Person.is_null()).filter(rows::Column::Searched.ne(SCRUBBED));
+    Ok(finished.select_only().column(rows::Column::MemberId).into_tuple().all(&**tx).await?)
+}
+
+pub async fn mark_scrubbed(tx: &Tx, member: Uuid) -> Result<(), Error> {
+    let marked = rows::Entity::update_many().col_expr(rows::Column::Searched, Expr::value(SCRUBBED));
+    marked.filter(rows::Column::MemberId.eq(member)).exec(&**tx).await?;
     Ok(())
 }

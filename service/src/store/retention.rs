@@ -10,8 +10,8 @@ use governance::{StateName, Timestamp};
 use messages::webhooks::DeliveryState;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
-    ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, JoinType, QueryFilter, QueryOrder, QuerySelect,
-    QueryTrait,
+    ActiveModelTrait, ColumnTrait, Condition, EntityTrait, IntoActiveModel, JoinType, QueryFilter, QueryOrder,
+    QuerySelect, QueryTrait,
 };
 use uuid::Uuid;
 
@@ -95,12 +95,10 @@ pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestam
         .await?;
     let told =
         events::Entity::find().select_only().column(events::Column::Id).filter(events::Column::RequestId.is_in(ids()));
-    deliveries::Entity::update_many()
-        .col_expr(deliveries::Column::Body, Expr::value(None::<String>))
-        .filter(deliveries::Column::State.ne(DeliveryState::Waiting.key()))
-        .filter(deliveries::Column::EventId.in_subquery(told.into_query()))
-        .exec(&**tx)
-        .await?;
+    let sent = Condition::all()
+        .add(deliveries::Column::State.ne(DeliveryState::Waiting.key()))
+        .add(deliveries::Column::EventId.in_subquery(told.into_query()));
+    super::deliveries::clear(tx, sent).await?;
     Ok(removed)
 }
 

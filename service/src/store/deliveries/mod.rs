@@ -6,6 +6,7 @@
 
 mod attempts;
 mod enqueueing;
+mod erasing;
 mod lists;
 mod settling;
 mod taking;
@@ -13,6 +14,7 @@ mod taking;
 pub use attempts::{attempts, last_attempts, last_tried};
 pub(super) use enqueueing::enqueue;
 pub use enqueueing::enqueue_test;
+pub(super) use erasing::{clear, erase};
 pub use lists::{list, show};
 pub use settling::{AfterAttempt, cancel, dead_in_a_row, forget, retry, settle};
 pub use taking::{due, due_of, keep_body, postpone, take};

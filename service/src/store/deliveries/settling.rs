@@ -48,7 +48,8 @@ pub async fn settle(
         .rows_affected
         == 1;
     // An answer that came too late is still worth knowing, as long as there is a delivery to know it of.
-    if counted || rows::Entity::find_by_id(id.0).one(&**tx).await?.is_some() {
+    let has_body = rows::Entity::find_by_id(id.0).select_only().expr(C::Body.is_not_null());
+    if let Some(has_body) = has_body.into_tuple::<bool>().one(&**tx).await? {
         let row = delivery_attempts::Model {
             delivery_id: id.0,
             number: signed(number)?,
@@ -56,7 +57,8 @@ pub async fn settle(
             status: attempt.status.map(i32::from),
             error: attempt.error.clone(),
             took_ms: signed(attempt.took_ms)?,
-            response: attempt.response.clone(),
+            // The body was erased while it was sent, and the answer can repeat it.
+            response: if has_body { attempt.response.clone() } else { String::new() },
         };
         row.into_active_model().insert(&**tx).await?;
     }
@@ -122,12 +124,12 @@ pub async fn dead_in_a_row(tx: &Tx, webhook: WebhookId, limit: u64) -> Result<u6
     u64::try_from(dead).map_err(Error::internal)
 }
 
-/// Removes what was delivered or cancelled before an instant, a piece at a time. Gives how many.
+/// Deletes up to `limit` deliveries from before an instant that no longer wait, and returns how many.
 ///
 /// # Errors
 /// Only internal ones.
 pub async fn forget(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
-    let done = [DeliveryState::Delivered.key(), DeliveryState::Cancelled.key()];
+    let done = [DeliveryState::Delivered, DeliveryState::Cancelled, DeliveryState::Dead].map(DeliveryState::key);
     let ids: Vec<Uuid> = rows::Entity::find()
         .select_only()
         .column(C::Id)

@@ -13,7 +13,7 @@ pub struct Model {
     pub at: DateTimeUtc,
     /// What is looked for, in JSON; nothing once all of it is erased.
     pub person: Option<String>,
-    /// Up to which event the log was looked through.
+    /// Up to which event the log was looked through. It's -1 once the database file is scrubbed, too.
     pub searched: i64,
 }
 

@@ -45,7 +45,7 @@ fn DeliveryRow(delivery: DeliveryView, moment: Moment) -> impl IntoView {
             </Cell>
             <Cell label=t!(webhooks.last_result)>{last}</Cell>
             <Cell label=t!(webhooks.attempts) number=true>{attempts}</Cell>
-            <Cell label=t!(webhooks.created)>{moment.distance(created_at)}</Cell>
+            <Cell label=t!(webhooks.created)>{moment.ago(created_at)}</Cell>
         </Row>
     }
 }

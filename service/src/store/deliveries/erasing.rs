@@ -1,0 +1,52 @@
+//! Removing personal data from the stored bodies of deliveries, and from the receivers' answers, which can repeat them.
+
+use super::{C, delivery_attempts, rows};
+use crate::Error;
+use crate::store::Tx;
+use crate::store::entities::events::{Column as E, Entity as Events};
+use crate::store::search::containing;
+use delivery_attempts::Column as A;
+use governance::erasure::Person;
+use governance::ids::OrganizationId;
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QuerySelect, QueryTrait};
+use serde_json::Value;
+
+/// Call it once the person is erased from the log. A delivery that is sent afterwards is composed again from there.
+pub(in crate::store) async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
+    let events = |column: E| Events::find().select_only().column(column).filter(E::OrganizationId.eq(organization.0));
+    let erased = |column: E| events(column).filter(E::Erased.is_not_null()).into_query();
+    // A chat message about any event of a request or session can quote its reason and comments.
+    let concerned = Condition::any()
+        .add(E::Erased.is_not_null())
+        .add(E::RequestId.in_subquery(erased(E::RequestId)))
+        .add(E::SessionId.in_subquery(erased(E::SessionId)));
+    let theirs =
+        names(Expr::col(C::Body), person).add(C::EventId.in_subquery(events(E::Id).filter(concerned).into_query()));
+    let of_organization = || Condition::all().add(C::OrganizationId.eq(organization.0));
+    clear(tx, of_organization().add(C::EventId.is_not_null()).add(theirs)).await?;
+    clear_answers(tx, of_organization(), names(Expr::col(A::Response), person)).await
+}
+
+/// Removes the bodies of these deliveries, and the answers to them.
+pub(in crate::store) async fn clear(tx: &Tx, deliveries: Condition) -> Result<(), Error> {
+    clear_answers(tx, deliveries.clone(), Condition::all()).await?;
+    rows::Entity::update_many().col_expr(C::Body, Expr::value(None::<String>)).filter(deliveries).exec(&**tx).await?;
+    Ok(())
+}
+
+async fn clear_answers(tx: &Tx, deliveries: Condition, answers: Condition) -> Result<(), Error> {
+    let ids = rows::Entity::find().select_only().column(C::Id).filter(deliveries).into_query();
+    let cleared = delivery_attempts::Entity::update_many().col_expr(A::Response, Expr::value(""));
+    cleared.filter(A::DeliveryId.in_subquery(ids)).filter(answers).exec(&**tx).await?;
+    Ok(())
+}
+
+/// Whether a column has one of the person's names or addresses, plain or escaped as in JSON.
+fn names(column: Expr, person: &Person) -> Condition {
+    let all = person.names.iter().chain(&person.emails).chain(&person.accounts).filter(|name| !name.is_empty());
+    all.fold(Condition::any(), |any, name| {
+        let quoted = Value::from(name.as_str()).to_string();
+        any.add(containing(column.clone(), name)).add(containing(column.clone(), &quoted[1..quoted.len() - 1]))
+    })
+}

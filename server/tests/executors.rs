@@ -53,6 +53,7 @@ async fn answer(State(received): State<Received>, uri: Uri, headers: HeaderMap, 
         "/gone" => StatusCode::GONE.into_response(),
         "/broken-once" if first => (StatusCode::INTERNAL_SERVER_ERROR, "out of disk").into_response(),
         "/broken" => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
+        "/hanging" => std::future::pending().await,
         "/slow" => {
             tokio::time::sleep(Duration::from_millis(1200)).await;
             StatusCode::ACCEPTED.into_response()
@@ -300,4 +301,28 @@ async fn a_caller_is_told_who_carries_it_out() {
     assert_eq!(seen["execution"]["state"], "waiting");
     let again = browser.post(&format!("{path}/execution")).await;
     is_problem(&again, StatusCode::CONFLICT, "conflict");
+}
+
+#[tokio::test]
+async fn a_hanging_executor_delays_no_other() {
+    let scene = scene("/hanging").await;
+    let (system, owner) = (&scene.site.system, &scene.owner);
+    for _ in 0..70 {
+        scene.open().await;
+    }
+    let cluster = serde_json::from_value(json!({ "slug": "eu-1", "name": "EU" })).unwrap();
+    directory::clusters::create(system, owner, cluster, None).await.unwrap();
+    let executor = json!({ "cluster": "eu-1", "url": format!("{}/ok", scene.receiver.url) });
+    executors::create(system, owner, serde_json::from_value(executor).unwrap(), None).await.unwrap();
+    let body = serde_json::from_value(json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" } })).unwrap();
+    let request = requests::open(system, owner, body, None).await.unwrap().request;
+    let worker = tokio::spawn(executions::run(system.clone(), Sender::new(system.egress()), CancellationToken::new()));
+    let acknowledged = async {
+        while scene.stands(&request).await.1 != ExecutionState::Acknowledged {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    };
+    // A call that hangs ends after 15 seconds.
+    timeout(Duration::from_secs(14), acknowledged).await.expect("it's acknowledged while the other hangs");
+    worker.abort();
 }

@@ -7,8 +7,10 @@ use std::time::Duration;
 use crate::site::{Site, config, site_with};
 use axum::http::StatusCode;
 use chrono::TimeDelta;
+use governance::wire::directory::InvitationBody;
 use server::mail::{self, Mailing};
 use service::Caller;
+use service::accounts::invitations;
 use service::mail::{overview, test};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
@@ -71,7 +73,7 @@ async fn a_folder_gets_one_file_a_mail() {
 /// What a mail server was told of one mail: its commands, and the mail.
 type Heard = Arc<Mutex<(Vec<String>, String)>>;
 
-/// A mail server that takes mail for everybody but `nobody@`, after it refused this many greetings.
+/// A mail server that takes mail for everybody but `nobody@`, after it refused this many greetings. It hangs for `stalled@`.
 async fn mail_server(refused: usize) -> (String, Heard) {
     let heard = Heard::default();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -109,6 +111,7 @@ async fn converse(stream: TcpStream, heard: Heard, refused: usize) {
                 b"354 go on\r\n"
             }
             "RCPT" if line.contains("nobody@") => b"550 5.1.1 no such user\r\n",
+            "RCPT" if line.contains("stalled@") => std::future::pending().await,
             "QUIT" => b"221 bye\r\n",
             _ => b"250 fine\r\n",
         };
@@ -187,6 +190,35 @@ async fn what_a_mail_server_refuses_for_good_is_given_up_and_what_cannot_be_reac
     send_until(&site, async || !overview(&site.system, &owner).await.unwrap().failures.is_empty()).await;
     let failure = overview(&site.system, &owner).await.unwrap().failures.remove(0);
     assert!(!failure.given_up && failure.error.to_lowercase().contains("refused"), "{failure:?}");
+}
+
+#[tokio::test]
+async fn a_stalled_recipient_delays_no_other_mail() {
+    let (url, heard) = mail_server(0).await;
+    let (site, owner) = site(&url).await;
+    let mailing = Mailing::of(&site.state.config).unwrap().unwrap();
+    let worker = tokio::spawn(mail::run(site.system.clone(), mailing, CancellationToken::new()));
+    let until = async |done: &dyn Fn() -> bool| {
+        while !done() {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    };
+    let invite = async |email: String| {
+        let body = InvitationBody { email, ..InvitationBody::default() };
+        invitations::create(&site.system, &owner, body, None).await.unwrap();
+    };
+    // More than are sent at once.
+    for number in 0..5 {
+        invite(format!("{number}.stalled@example.com")).await;
+    }
+    let is_stalled = || heard.lock().unwrap().0.iter().any(|command| command.contains("stalled@"));
+    timeout(Duration::from_secs(20), until(&is_stalled)).await.expect("a mail hangs");
+    invite("bo@example.com".into()).await;
+    test(&site.system, &owner).await.unwrap();
+    let both_arrived = || ["bo@example.com", "Test email"].iter().all(|text| heard.lock().unwrap().1.contains(text));
+    // A stalled connection ends after 30 seconds.
+    timeout(Duration::from_secs(25), until(&both_arrived)).await.expect("the others arrive");
+    worker.abort();
 }
 
 #[tokio::test]

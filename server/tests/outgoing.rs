@@ -52,6 +52,7 @@ async fn answer(State(received): State<Received>, uri: Uri, headers: HeaderMap, 
             let begun = futures::stream::iter([Ok::<_, std::io::Error>(Bytes::from_static(b"thanks"))]);
             Body::from_stream(begun.chain(futures::stream::pending())).into_response()
         }
+        "/hanging" => std::future::pending().await,
         "/chatty" => "x".repeat(100_000).into_response(),
         _ => "thanks".into_response(),
     }
@@ -244,4 +245,33 @@ async fn the_worker_sends_what_happens_and_finishes_what_it_began() {
     let (_, _, body) = receiver.received.lock().unwrap().pop().unwrap();
     let body: serde_json::Value = serde_json::from_slice(&body).unwrap();
     assert_eq!((&body["specversion"], &body["type"]), (&"1.0".into(), &"dev.countersign.team.created".into()));
+}
+
+#[tokio::test]
+async fn hanging_receivers_delay_no_other() {
+    const HANGING: usize = 20;
+    let (site, owner) = site().await;
+    let receiver = receiver().await;
+    for number in 0..HANGING {
+        let hook = webhook(&site, &owner, &format!("{}/hanging?{number}", receiver.url)).await;
+        for _ in 0..4 {
+            webhooks::test(&site.system, &owner, hook.webhook.id).await.unwrap();
+        }
+    }
+    let working = webhook(&site, &owner, &format!("{}/ok", receiver.url)).await;
+    let sender = Sender::new(site.system.egress());
+    let worker = tokio::spawn(outgoing::run(site.system.clone(), sender, CancellationToken::new()));
+    let received = async |path: &str, count: usize| {
+        while receiver.received.lock().unwrap().iter().filter(|(called, ..)| called == path).count() < count {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    };
+    let arrived = async {
+        received("/hanging", 64).await;
+        webhooks::test(&site.system, &owner, working.webhook.id).await.unwrap();
+        received("/ok", 1).await;
+    };
+    // A call that hangs ends after 15 seconds.
+    timeout(Duration::from_secs(14), arrived).await.expect("it arrives while all others hang");
+    worker.abort();
 }

@@ -2,6 +2,7 @@
 //! `messages::mail`; what is due, and what became of it, is kept by `service::mail::sending`.
 
 mod greeting;
+mod lane;
 mod message;
 mod relay;
 mod settings;

@@ -4,12 +4,13 @@ use std::time::Duration;
 
 use messages::mail::Outcome;
 use service::System;
-use service::mail::sending::{self, AT_ONCE, Parcel};
+use service::mail::sending::{self, Parcel};
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
 use super::Mailing;
+use super::lane::Lane;
 use super::message::message;
 use crate::workers::log;
 
@@ -20,33 +21,32 @@ const LOOK: Duration = Duration::from_secs(2);
 pub async fn run(system: System, mailing: Mailing, closing: CancellationToken) {
     let mut looks = interval(LOOK);
     looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut sending = JoinSet::new();
+    // Alerts have a lane of their own, so that no other mail delays them.
+    let (mut urgent, mut ordinary) = (Lane::default(), Lane::default());
     loop {
         tokio::select! {
-            () = closing.cancelled() => return,
-            _ = looks.tick() => {}
+            () = closing.cancelled() => break,
+            Some(done) = sending.join_next_with_id() => {
+                let task = done.map_or_else(|error| error.id(), |(task, ())| task);
+                urgent.finish(task);
+                ordinary.finish(task);
+            }
+            _ = looks.tick(), if !urgent.has_backlog() => {
+                let taken = if ordinary.has_backlog() { sending::take_urgent(&system).await } else { sending::take(&system).await };
+                let taken = taken.inspect_err(|error| log(error, "mail", "the mail outbox couldn't be read. Trying again"));
+                for parcel in taken.unwrap_or_default() {
+                    if parcel.is_urgent { urgent.push(parcel) } else { ordinary.push(parcel) }
+                }
+            }
+            // A call can have stalled meanwhile, which frees its place.
+            () = tokio::time::sleep(LOOK), if urgent.has_backlog() => {}
         }
-        match sending::take(&system).await {
-            Ok(parcels) => send_all(&system, &mailing, parcels, &closing).await,
-            Err(error) => log(&error, "mail", "the mail outbox couldn't be read. Trying again"),
+        for lane in [&mut urgent, &mut ordinary] {
+            lane.start(system.now(), |parcel| sending.spawn(deliver(system.clone(), mailing.clone(), parcel)).id());
         }
     }
-}
-
-async fn send_all(system: &System, mailing: &Mailing, parcels: Vec<Parcel>, closing: &CancellationToken) {
-    let mut sending = JoinSet::new();
-    for parcel in parcels {
-        if sending.len() >= AT_ONCE {
-            sending.join_next().await;
-        }
-        if closing.is_cancelled() {
-            // What was taken and not sent is given back by the passing of its time.
-            break;
-        }
-        if parcel.is_late(system.now()) {
-            continue;
-        }
-        sending.spawn(deliver(system.clone(), mailing.clone(), parcel));
-    }
+    // The leases of unsent mails run out, and the mails are then taken again.
     while sending.join_next().await.is_some() {}
 }
 

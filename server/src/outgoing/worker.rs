@@ -15,8 +15,9 @@ use super::{Sender, log};
 /// How often the outbox is looked at: nothing waits longer that could be sent.
 const LOOK: Duration = Duration::from_millis(500);
 
-/// How many deliveries are sent at once by this process, to all webhooks together.
-const MOST: usize = 64;
+/// With this many deliveries under way, each further webhook gets one at a time. A hard limit would let receivers that hang
+/// delay all others.
+const SHARED_CAPACITY: usize = 64;
 
 /// Sends what is due until `closing` is cancelled, and then finishes what it has begun.
 pub async fn run(system: System, sender: Sender, closing: CancellationToken) {
@@ -34,9 +35,10 @@ pub async fn run(system: System, sender: Sender, closing: CancellationToken) {
                 busy.remove(&task);
                 continue;
             }
-            _ = looks.tick(), if sending.len() < MOST => {}
+            _ = looks.tick() => {}
         }
-        let taken = match sending::take(&system, &busy.values().copied().collect::<Vec<_>>()).await {
+        let capacity = SHARED_CAPACITY.saturating_sub(sending.len());
+        let taken = match sending::take_up_to(&system, &busy.values().copied().collect::<Vec<_>>(), capacity).await {
             Ok(taken) => taken,
             Err(error) => {
                 log(&error, "outbox", "the outbox couldn't be read. Trying again");

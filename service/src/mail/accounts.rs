@@ -42,6 +42,7 @@ async fn pack(system: &System, id: Uuid) -> Result<Option<Parcel>, Error> {
             Some(Parcel {
                 mails: vec![(id, mail.attempts + 1)],
                 of_account: true,
+                is_urgent: false,
                 to_name,
                 to_address: mail.address,
                 // Another one for each attempt, since each has a link of its own.

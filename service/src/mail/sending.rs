@@ -58,6 +58,8 @@ pub struct Parcel {
     /// Unique to this letter, and the same in every attempt at it.
     pub id: Uuid,
     pub letter: Letter,
+    /// Whether it's an alert or a test, which no other mail may delay.
+    pub is_urgent: bool,
     /// Until when it is taken.
     pub(super) until: Timestamp,
 }
@@ -78,8 +80,22 @@ pub async fn take(system: &System) -> Result<Vec<Parcel>, Error> {
     if system.mail_from().is_none() {
         return Ok(Vec::new());
     }
-    let mut parcels = accounts::take(system).await?;
+    let parcels = accounts::take(system).await?;
     let due = mails::due(&system.store.read().await?, system.now(), MEMBERS).await?;
+    Ok(take_of_members(system, due, parcels).await)
+}
+
+/// Like [`take`], but only for members with an urgent mail. It's for a worker that still has other mail to send.
+pub async fn take_urgent(system: &System) -> Result<Vec<Parcel>, Error> {
+    let due = mails::urgently_due(&system.store.read().await?, system.now(), MEMBERS).await?;
+    Ok(take_of_members(system, due, Vec::new()).await)
+}
+
+async fn take_of_members(
+    system: &System,
+    due: Vec<(OrganizationId, MemberId)>,
+    mut parcels: Vec<Parcel>,
+) -> Vec<Parcel> {
     for (organization, member) in due {
         if parcels.len() >= ENOUGH {
             break;
@@ -90,7 +106,7 @@ pub async fn take(system: &System) -> Result<Vec<Parcel>, Error> {
             Err(error) => put_off("mail could not be put together", member, error, postpone(system, member)).await,
         }
     }
-    Ok(parcels)
+    parcels
 }
 
 async fn postpone(system: &System, member: MemberId) -> Result<(), Error> {
@@ -142,6 +158,7 @@ async fn pack(tx: &Tx, system: &System, desk: &Desk, mails: Vec<Mail>) -> Result
     Ok(Some(Parcel {
         mails: mails.iter().map(|mail| (mail.id, mail.attempts + 1)).collect(),
         of_account: false,
+        is_urgent: mails.iter().any(|mail| mails::URGENT.contains(&mail.occasion)),
         to_name: name.to_owned(),
         to_address: address.to_owned(),
         id,

@@ -40,7 +40,7 @@ pub struct FailedMail {
 }
 
 async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     if system.mail_from().is_none() {
         return Err(Error::Conflict(t!(accounts.no_mail_server).to_owned()));

@@ -29,7 +29,7 @@ const TAKEN: TimeDelta = TimeDelta::seconds(60);
 /// For how long what was delivered is kept to be looked at.
 const KEPT: TimeDelta = TimeDelta::days(30);
 
-/// How many old deliveries one round removes.
+/// How many old deliveries one transaction deletes.
 const FORGOTTEN: u64 = 1_000;
 
 /// A delivery that is to be sent now.
@@ -74,10 +74,16 @@ impl DueDelivery {
 /// # Errors
 /// Only internal ones.
 pub async fn take(system: &System, but: &[WebhookId]) -> Result<Vec<DueDelivery>, Error> {
+    take_up_to(system, but, usize::MAX).await
+}
+
+/// Like [`take`], but only one of each further webhook once `capacity` deliveries are leased. So every webhook gets its turn.
+pub async fn take_up_to(system: &System, but: &[WebhookId], capacity: usize) -> Result<Vec<DueDelivery>, Error> {
     let due = deliveries::due(&system.store.read().await?, system.now(), but).await?;
     let mut due_deliveries = Vec::new();
     for webhook in due {
-        match take_of_webhook(system, webhook).await {
+        let limit = if due_deliveries.len() < capacity { AT_ONCE } else { 1 };
+        match take_of_webhook(system, webhook, limit).await {
             Ok(taken) => due_deliveries.extend(taken),
             Err(error) => {
                 tracing::error!(webhook = %webhook, error = &error as &dyn std::error::Error, "what is due of a webhook could not be read");
@@ -87,13 +93,13 @@ pub async fn take(system: &System, but: &[WebhookId]) -> Result<Vec<DueDelivery>
     Ok(due_deliveries)
 }
 
-/// Takes a few that are due of a webhook, or one where they keep their order.
-async fn take_of_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelivery>, Error> {
+/// Takes up to `limit` that are due of a webhook, or one where they keep their order.
+async fn take_of_webhook(system: &System, id: WebhookId, limit: u64) -> Result<Vec<DueDelivery>, Error> {
     let now = system.now();
     let tx = system.store.read().await?;
     let Some(webhook) = webhooks::ready(&tx, id, now, false).await? else { return Ok(Vec::new()) };
     let in_order = webhook.format.in_order();
-    let due = deliveries::due_of(&tx, id, in_order, now, if in_order { 1 } else { AT_ONCE }).await?;
+    let due = deliveries::due_of(&tx, id, in_order, now, if in_order { 1 } else { limit }).await?;
     drop(tx);
     let mut due_deliveries = Vec::new();
     for id in due {
@@ -283,13 +289,16 @@ async fn disable(tx: &Tx, system: &System, mut webhook: Webhook, says: String) -
     events::tell_of(tx, system, webhook.organization, Actor::System, super::about(&webhook), happening).await
 }
 
-/// Removes a piece of what was delivered long ago. Gives how much.
-///
-/// # Errors
-/// Only internal ones.
+/// Deletes the deliveries that are older than 30 days and no longer wait, and returns how many.
 pub async fn forget(system: &System) -> Result<u64, Error> {
-    let tx = system.store.write().await?;
-    let gone = deliveries::forget(&tx, system.now() - KEPT, FORGOTTEN).await?;
-    tx.commit().await?;
-    Ok(gone)
+    let mut deleted = 0;
+    loop {
+        let tx = system.store.write().await?;
+        let batch = deliveries::forget(&tx, system.now() - KEPT, FORGOTTEN).await?;
+        tx.commit().await?;
+        deleted += batch;
+        if batch < FORGOTTEN {
+            return Ok(deleted);
+        }
+    }
 }

@@ -17,7 +17,7 @@ use chrono::TimeDelta;
 use claim::claim;
 use fail::fail;
 use governance::execution::{Answered, ExecutionState, GivenUp};
-use governance::ids::ExecutionId;
+use governance::ids::{ExecutionId, ExecutorId};
 use messages::outgoing::{Format, WebhookSecret};
 
 /// How many a round looks at.
@@ -61,7 +61,12 @@ impl Handout {
 /// # Errors
 /// The database cannot be read.
 pub async fn due(system: &System) -> Result<Vec<Due>, Error> {
-    executions::due(&system.store.read().await?, system.now(), ROUND).await
+    due_except(system, &[]).await
+}
+
+/// Like [`due`], without the executions of these executors.
+pub async fn due_except(system: &System, busy: &[ExecutorId]) -> Result<Vec<Due>, Error> {
+    executions::due(&system.store.read().await?, system.now(), ROUND, busy).await
 }
 
 /// Does what is due with one, and gives it where it is to be handed over, which is to be done at once. What goes wrong

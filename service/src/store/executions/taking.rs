@@ -5,8 +5,8 @@ use crate::Error;
 use crate::store::{Tx, json};
 use governance::Timestamp;
 use governance::execution::ExecutionState;
-use governance::ids::{ExecutionId, OrganizationId, RequestId};
-use sea_orm::sea_query::Expr;
+use governance::ids::{ExecutionId, ExecutorId, OrganizationId, RequestId};
+use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Set};
 use uuid::Uuid;
 
@@ -17,25 +17,28 @@ pub struct Due {
     pub organization: OrganizationId,
     pub request: RequestId,
     pub state: ExecutionState,
+    /// `None` if it was deleted.
+    pub executor: Option<ExecutorId>,
 }
 
-/// What is due, of all organizations, the oldest first.
+/// What is due, of all organizations, the oldest first, except for the executors in `busy`.
 ///
 /// # Errors
 /// Only internal ones.
-pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<Due>, Error> {
-    let found: Vec<(Uuid, Uuid, Uuid, String)> = rows::Entity::find()
+pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Result<Vec<Due>, Error> {
+    let found: Vec<(Uuid, Uuid, Uuid, String, Option<Uuid>)> = rows::Entity::find()
         .select_only()
-        .columns([C::Id, C::OrganizationId, C::RequestId, C::State])
+        .columns([C::Id, C::OrganizationId, C::RequestId, C::State, C::ExecutorId])
+        .filter(C::ExecutorId.is_null().or(C::ExecutorId.is_not_in(busy.iter().map(|id| id.0))))
         .filter(C::NextAt.lte(now))
         .order_by_asc(C::NextAt)
         .limit(limit)
         .into_tuple()
         .all(&**tx)
         .await?;
-    let due = found.into_iter().map(|(id, organization, request, state)| {
+    let due = found.into_iter().map(|(id, organization, request, state, executor)| {
         let (id, organization, request) = (ExecutionId(id), OrganizationId(organization), RequestId(request));
-        Ok(Due { id, organization, request, state: json::word(&state)? })
+        Ok(Due { id, organization, request, state: json::word(&state)?, executor: executor.map(ExecutorId) })
     });
     due.collect()
 }

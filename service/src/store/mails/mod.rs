@@ -13,7 +13,7 @@ pub use enqueueing::enqueue_test;
 pub(super) use enqueueing::{enqueue_alerts, enqueue_handled, enqueue_news, read_unmailed};
 pub use looking::{Counts, counts, failed};
 pub use settling::{Now, discard, forget, give_up, postpone, postpone_due, retry, settle};
-pub use taking::{due, lock_due, newest, taken};
+pub use taking::{URGENT, due, lock_due, newest, taken, urgently_due};
 
 use super::entities::mails as rows;
 use crate::Error;

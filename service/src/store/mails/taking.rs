@@ -7,11 +7,11 @@ use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId};
 use messages::mail::Occasion;
 use sea_orm::sea_query::{Expr, ExprTrait, Func, LockBehavior, LockType};
-use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use uuid::Uuid;
 
 /// What goes out at once.
-const URGENT: [Occasion; 2] = [Occasion::Alert, Occasion::Test];
+pub const URGENT: [Occasion; 2] = [Occasion::Alert, Occasion::Test];
 
 /// Members, of all organizations, for whom something is due: those first who have something urgent, and then those
 /// who wait for the longest.
@@ -19,8 +19,22 @@ const URGENT: [Occasion; 2] = [Occasion::Alert, Occasion::Test];
 /// # Errors
 /// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, MemberId)>, Error> {
+    members_with(tx, rows::Entity::find(), now, limit).await
+}
+
+/// Like [`due`], for urgent mail only.
+pub async fn urgently_due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, MemberId)>, Error> {
+    members_with(tx, rows::Entity::find().filter(C::Occasion.is_in(URGENT.map(Occasion::key))), now, limit).await
+}
+
+async fn members_with(
+    tx: &Tx,
+    mails: Select<rows::Entity>,
+    now: Timestamp,
+    limit: u64,
+) -> Result<Vec<(OrganizationId, MemberId)>, Error> {
     let rank = Expr::case(C::Occasion.is_in(URGENT.map(Occasion::key)), Expr::value(0)).finally(Expr::value(1));
-    let ids: Vec<(Uuid, Uuid)> = rows::Entity::find()
+    let ids: Vec<(Uuid, Uuid)> = mails
         .select_only()
         .columns([C::OrganizationId, C::MemberId])
         .filter(C::State.eq(WAITING))

@@ -9,7 +9,8 @@
 //                                     texts for what others did, with {event} and {count}, and for a line that left its list
 //   [data-live]                       a part with an id, replaced where it differs; with a value, only where the
 //                                     value differs (a form that is being filled in stays)
-//   [data-live-list]                  a list whose lines have ids: lines change in place and none moves
+//   [data-live-list]                  a list whose lines have ids: lines change in place and none moves. With the value
+//                                     "needed", only news about its lines or about requests that need the reader reload it
 //   [data-live-more="id"] [data-says-one] [data-says-other]
 //                                     says how many lines that list has gained
 //   [data-live-unsaid="#id"]          where text goes that was typed into a part that is replaced
@@ -32,6 +33,8 @@ const title = document.title;
 
 /** How long after news the page is asked for again: what comes together is drawn together. */
 const SOON = 80;
+/** The time over which pages spread their reloads for news that many of them get. */
+const SPREAD = 1_500;
 /** How long a sentence stays. */
 const READ = 8_000;
 /** How long to wait before asking again after trouble. */
@@ -97,7 +100,7 @@ function hear({ state, news }) {
 }
 
 /** @param {News} news */
-function learn({ last: newest, events, more, running, sessions, counts }) {
+function learn({ last: newest, events, more, running, sessions, needed, counts }) {
   const fresh = events.filter(({ sequence }) => sequence > last);
   // News that another page asked for may tell nothing new here.
   const isNew = newest > last;
@@ -108,10 +111,24 @@ function learn({ last: newest, events, more, running, sessions, counts }) {
   const here = fresh.filter(({ request }) => request.id === shown);
   if (here.length > 0) tell(here.filter(({ actor }) => actor?.id !== me));
   outdate(fresh);
-  const lists = document.querySelector("[data-live-list], [data-live-requests]");
   // Every page tells of the break-glass sessions that run; some show all that happens to them.
   const follows = sessions && document.querySelector("[data-live-sessions]");
-  if ((isNew && (more || running || follows)) || here.length > 0 || (lists && fresh.length > 0)) soon();
+  if (here.length > 0 || (fresh.some(({ actor }) => actor?.id === me) && first(LISTS))) soon();
+  else if ((isNew && (more || running || follows)) || concernsList(fresh, needed)) spread();
+}
+
+const LISTS = "[data-live-list], [data-live-requests]";
+
+/** @param {News["events"]} events @param {boolean} needed */
+function concernsList(events, needed) {
+  if (events.length === 0) return false;
+  const isShown = events.some(({ request }) => document.getElementById(`request-${request.id}`));
+  return all(LISTS).some((list) => list.dataset.liveList !== "needed" || needed || isShown);
+}
+
+/** Reloads at a random moment, so that the pages of a whole organization don't all ask at once. */
+function spread() {
+  if (!wanted) soon(SOON + Math.random() * SPREAD);
 }
 
 /** @param {Record<string, number>} counts */
@@ -122,7 +139,7 @@ function count(counts) {
       place.textContent = number > 99 ? "99+" : String(number);
       const around = /** @type {HTMLElement | null} */ (place.closest("[data-counted]"));
       if (around) around.hidden = number === 0;
-      if (name === "unread" && before !== place.textContent) soon();
+      if (name === "unread" && before !== place.textContent) spread();
     }
   }
   document.title = counts.waiting > 0 ? `(${counts.waiting}) ${title}` : title;

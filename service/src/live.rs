@@ -45,10 +45,12 @@ pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNe
         events.remove(0);
     }
     let waiting = requests::waiting_for(&tx, caller, system.now()).await?;
+    let needed = events.iter().any(|event| waiting.contains(&event.request.id.0));
+    let waiting = waiting.len() as u64;
     let unread = notifications::unread(&tx, caller, Some(crate::notifications::UNREAD_MOST)).await?;
     let unread = unread.notifications + unread.alerts;
     let (running, sessions) = (kinds.iter().any(|kind| begins_or_ends(*kind)), !kinds.is_empty());
-    Ok(LiveNews { last, organization, events, more, running, sessions, counts: LiveCounts { waiting, unread } })
+    Ok(LiveNews { last, organization, events, more, running, sessions, needed, counts: LiveCounts { waiting, unread } })
 }
 
 /// Whether a session runs from then on, or no longer.
@@ -90,6 +92,8 @@ impl Follow {
         if self.told.is_some() && tokio::time::timeout(patience, self.following.changed()).await.is_ok() {
             tokio::time::sleep(TOGETHER).await;
         }
+        let _permit = self.system.live_reads().acquire().await.map_err(Error::internal)?;
+        self.following.skip_pending();
         let news = news(&self.system, &self.caller, self.since).await?;
         let same = news.events.is_empty() && !news.sessions && self.told == Some(news.counts);
         self.since = news.last;

@@ -22,6 +22,9 @@ pub struct LiveNews {
     pub running: bool,
     /// Whether anything happened to a session: for the pages that show sessions.
     pub sessions: bool,
+    /// Whether one of the events is about a request that needs the reader's approval now.
+    #[serde(default)]
+    pub needed: bool,
     pub counts: LiveCounts,
 }
 

@@ -2,9 +2,11 @@
 
 use anyhow::{Context, Result, bail};
 use http_body_util::{BodyExt, Full};
-use hyper::body::Bytes;
+use hyper::body::{Bytes, Incoming};
 use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::header::{ACCEPT_ENCODING, AUTHORIZATION, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, SET_COOKIE};
+use hyper::header::{
+    ACCEPT, ACCEPT_ENCODING, AUTHORIZATION, CONTENT_TYPE, COOKIE, HOST, HeaderName, HeaderValue, SET_COOKIE,
+};
 use hyper::{Method, Request, Response};
 use hyper_util::rt::TokioIo;
 use serde_json::{Value, json};
@@ -60,6 +62,18 @@ impl Client {
 
     pub async fn delete(&mut self, path: &str, who: Option<&Caller>) -> Result<Answer> {
         self.send(Method::DELETE, path, who, false, None).await
+    }
+
+    /// Opens a stream of server-sent events.
+    pub async fn events(&mut self, path: &str, Caller(name, value): &Caller) -> Result<Incoming> {
+        let request = Request::get(path).header(HOST, &self.host).header(name, value);
+        let request = request.header(ACCEPT, "text/event-stream").body(Full::default())?;
+        self.sender.ready().await?;
+        let answer = self.sender.send_request(request).await?;
+        if !answer.status().is_success() {
+            bail!("GET {path} answered {}", answer.status());
+        }
+        Ok(answer.into_body())
     }
 
     pub async fn sign_in(&mut self, email: &str, password: &str) -> Result<Caller> {

@@ -12,6 +12,7 @@ mod rules;
 mod server;
 mod statistics;
 mod throughput;
+mod waiting;
 
 use anyhow::Result;
 use clap::{Parser, ValueEnum};
@@ -29,7 +30,7 @@ struct Options {
     /// The server program of an earlier release, to compare throughput and reads with
     #[arg(long)]
     previous: Option<PathBuf>,
-    /// A temporary PostgreSQL, without the name of a database, to measure growth there too
+    /// A temporary PostgreSQL, without the name of a database, to measure growth and waiting there too
     #[arg(long)]
     postgres: Option<String>,
     /// An empty folder for databases
@@ -42,6 +43,7 @@ enum Group {
     Growth,
     Memory,
     Throughput,
+    Waiting,
     Reads,
     Pages,
     Rules,
@@ -62,6 +64,7 @@ async fn main() -> Result<()> {
             Group::Growth => growth::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Memory => growth::memory(&demo, folder).await?,
             Group::Throughput => throughput::measure(&demo, previous.as_ref(), folder).await?,
+            Group::Waiting => waiting::measure(&demo, folder, options.postgres.as_deref()).await?,
             Group::Reads => reads::measure(&demo, previous.as_deref(), folder).await?,
             Group::Pages => pages::measure(&demo, folder).await?,
             Group::Rules => rules::measure()?,

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use service::Error;
 use service::store::Store;
 
 use crate::state::AppState;
@@ -43,7 +44,8 @@ async fn look(store: &Store) -> Result<(), &'static str> {
         Ok(_) => return Err("the database is not up to date\n"),
         Err(error) => {
             tracing::error!(%error, "the migrations could not be read");
-            return Err("the database's migrations cannot be read\n");
+            let is_outage = matches!(Error::from(error), Error::Unavailable(_));
+            return Err(if is_outage { AWAY } else { "the database's migrations cannot be read\n" });
         }
     }
     drop(tx);

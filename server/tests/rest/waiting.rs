@@ -76,3 +76,52 @@ async fn what_changed_between_two_calls_is_not_waited_for() {
     assert_eq!(waited.expect("it is not held").expect(200)["state"], "approved");
     api.get(&el, &format!("/requests/{request}?wait=1&while=waiting")).await.expect(422);
 }
+
+#[tokio::test]
+async fn waiting_pipelines_do_not_each_read_the_database() {
+    const POLLS: u64 = 40;
+    let api = api().await;
+    let (di, el, pipeline) = (api.person("di").await, api.person("el").await, api.pipeline().await);
+    api.bound(&di, light("Light")).await;
+    let path = format!("/requests/{}?wait=30", id(&api.deploy(&pipeline).await));
+    let store = &api.world.system.store;
+    let polls = futures::future::join_all((0..POLLS).map(|_| api.get(&pipeline, &path)));
+    let (answers, statements) = tokio::join!(polls, async {
+        // Until all have read their request once, however slow the machine is.
+        let mut before = 0;
+        for _ in 0..20 {
+            sleep(Duration::from_millis(500)).await;
+            if store.statements() - std::mem::replace(&mut before, store.statements()) < 10 {
+                break;
+            }
+        }
+        let other = json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" } });
+        api.post(&el, "/requests", other).await.expect(201);
+        sleep(Duration::from_millis(2_500)).await;
+        let statements = store.statements() - before;
+        api.state.closing.cancel();
+        statements
+    });
+    assert!(statements < 2 * POLLS, "{statements} statements, with one other request");
+    assert!(answers.into_iter().all(|answer| answer.expect(200)["state"] == "pending"));
+}
+
+#[tokio::test]
+async fn a_revoked_token_and_a_deadline_end_a_wait() {
+    let api = api().await;
+    let (di, el, pipeline) = (api.person("di").await, api.person("el").await, api.pipeline().await);
+    api.bound(&di, light("Light")).await;
+    let path = format!("/requests/{}?wait=60", id(&api.deploy(&pipeline).await));
+    let token = format!("/tokens/{}", id(&api.get(&el, "/tokens").await.expect(200)["items"][0]));
+    let (waited, ()) = tokio::join!(timeout(Duration::from_secs(20), api.get(&pipeline, &path)), async {
+        sleep(Duration::from_millis(200)).await;
+        assert!(api.delete(&el, &token).await.status < 300);
+    });
+    waited.expect("the wait ends").expect(401);
+
+    let (waited, ()) = tokio::join!(timeout(Duration::from_secs(20), api.get(&el, &path)), async {
+        sleep(Duration::from_millis(200)).await;
+        api.world.clock.advance(chrono::TimeDelta::days(7));
+    });
+    assert_eq!(waited.expect("the wait ends").expect(200)["state"], "expired");
+}

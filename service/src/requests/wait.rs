@@ -3,16 +3,13 @@
 use super::show::{may_follow, show};
 use crate::store::requests;
 use crate::{Caller, Error, System};
-use governance::StateName;
 use governance::ids::RequestId;
 use governance::wire::requests::RequestView;
+use governance::{StateName, Timestamp};
 use std::time::Duration;
 
 /// The longest wait.
 pub const LONGEST_WAIT: Duration = Duration::from_secs(60);
-
-/// How often to look when nobody tells of a change: a deadline tells nobody.
-const LOOK_AGAIN: Duration = Duration::from_millis(1000);
 
 /// What the caller knows of a request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -36,31 +33,34 @@ pub async fn wait(
     patience: Duration,
     closing: impl Future<Output = ()>,
 ) -> Result<RequestView, Error> {
-    let mut changes = system.store.changes().follow(caller.organization);
-    let (first, reviews) = look(system, caller, id).await?;
-    let was = known.state.unwrap_or(first);
-    let same = |state, reviews| state == was && known.reviews.is_none_or(|known| known == reviews);
-    let mut holds = same(first, reviews) && !first.is_final();
-    let deadline = tokio::time::sleep(patience.min(LONGEST_WAIT));
-    tokio::pin!(deadline, closing);
-    while holds {
+    let subscription = system.watcher().subscribe(system, caller, id);
+    let mut status = read_status(system, caller, id).await?;
+    let was = known.state.unwrap_or(status.state);
+    let timeout = tokio::time::sleep(patience.min(LONGEST_WAIT));
+    tokio::pin!(timeout, closing);
+    while status.state == was && !was.is_final() && known.reviews.is_none_or(|known| known == status.reviews) {
         tokio::select! {
-            () = &mut deadline => break,
+            () = &mut timeout => break,
             () = &mut closing => break,
-            () = changes.changed() => {}
-            () = tokio::time::sleep(LOOK_AGAIN) => {}
+            () = subscription.woken(status.deadline) => {}
         }
-        let (state, reviews) = look(system, caller, id).await?;
-        holds = same(state, reviews);
+        status = read_status(system, caller, id).await?;
     }
     show(system, caller, id).await
 }
 
-/// The state and the number of reviews: the view, which takes everyone's standing, is made once, at the end.
-async fn look(system: &System, caller: &Caller, id: RequestId) -> Result<(StateName, usize), Error> {
+/// The parts of a request that end a wait. The whole view costs more, so it's built once, at the end.
+struct RequestStatus {
+    state: StateName,
+    reviews: usize,
+    deadline: Option<Timestamp>,
+}
+
+async fn read_status(system: &System, caller: &Caller, id: RequestId) -> Result<RequestStatus, Error> {
     may_follow(caller)?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     let request = requests::read(&tx, caller.organization, id, system.now()).await?;
-    Ok((request.state_at(system.now()), request.reviews.len()))
+    let (state, reviews) = (request.state_at(system.now()), request.reviews.len());
+    Ok(RequestStatus { state, reviews, deadline: request.state.deadline() })
 }

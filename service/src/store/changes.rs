@@ -41,7 +41,12 @@ impl Default for Changes {
 impl Changes {
     /// Hears, from now on, of changes of an organization.
     pub fn follow(&self, organization: OrganizationId) -> Following {
-        Following { told: self.told.subscribe(), organization }
+        Following { told: self.told.subscribe(), organization: Some(organization) }
+    }
+
+    /// Follows the changes of all organizations.
+    pub(crate) fn follow_all(&self) -> Following {
+        Following { told: self.told.subscribe(), organization: None }
     }
 
     /// Tells of a commit of this process.
@@ -70,7 +75,8 @@ impl Changes {
 #[derive(Debug)]
 pub struct Following {
     told: Receiver<Option<OrganizationId>>,
-    organization: OrganizationId,
+    /// `None` for all.
+    organization: Option<OrganizationId>,
 }
 
 impl Following {
@@ -78,12 +84,17 @@ impl Following {
     pub async fn changed(&mut self) {
         loop {
             match self.told.recv().await {
-                Ok(Some(other)) if other != self.organization => {}
+                Ok(Some(other)) if self.organization.is_some_and(|own| own != other) => {}
                 Ok(_) | Err(RecvError::Lagged(_)) => return,
                 // The process ends; whoever waits is let go by other means.
                 Err(RecvError::Closed) => std::future::pending().await,
             }
         }
+    }
+
+    /// Skips the notifications that have arrived so far. Call it before reading the current state.
+    pub(crate) fn skip_pending(&mut self) {
+        self.told = self.told.resubscribe();
     }
 }
 

@@ -84,7 +84,7 @@ fn DeliveryFacts(
         <Facts>
             <Fact term=t!(webhooks.event_type)><Code>{delivery.kind.clone()}</Code></Fact>
             {event}
-            <Fact term=t!(webhooks.created)>{moment.distance(delivery.created_at)}</Fact>
+            <Fact term=t!(webhooks.created)>{moment.ago(delivery.created_at)}</Fact>
             <Fact term=t!(webhooks.attempts)>{delivery.attempts}</Fact>
             {next}
             {delivered}

@@ -1,0 +1,141 @@
+//! What waiting pipelines and open pages cost: CPU time while nothing happens, and delay for a command that's approved.
+
+use crate::client::{Caller, Client, json_of};
+use crate::demo::{Demo, ENVIRONMENTS, id_of};
+use crate::server::Server;
+use crate::statistics::{median, milliseconds, print_table};
+use anyhow::{Context, Result, ensure};
+use http_body_util::BodyExt;
+use serde_json::json;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::time::{Duration, Instant};
+use tokio::task::JoinSet;
+use tokio::time::sleep;
+
+const PIPELINES: u32 = 1_000;
+const PAGES: u32 = 200;
+
+/// Whose pages are open, and whether the requests need them. Only then does an inbox reload.
+const READERS: [(&str, bool); 4] = [("priya", true), ("sofia", true), ("marcus", false), ("ruth", false)];
+
+/// How long a long poll of `countersign run` lasts.
+const POLL: Duration = Duration::from_secs(25);
+
+/// The time over which `public/live.js` spreads reloads.
+const SPREAD: Duration = Duration::from_millis(1_500);
+
+/// How often the delay is measured. The first time warms up and doesn't count.
+const ROUNDS: usize = 15;
+
+pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
+    let mut rows = vec![row("SQLite", demo, folder, None).await?];
+    if postgres.is_some() {
+        rows.push(row("PostgreSQL", demo, folder, postgres).await?);
+    }
+    let title = format!("Waiting: {PIPELINES} pipelines and {PAGES} pages");
+    print_table(&title, &["database", "alone, ms", "among them, ms", "ratio", "idle CPU, % of a core"], &rows);
+    Ok(())
+}
+
+async fn row(name: &str, demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<Vec<String>> {
+    let (alone, _) = serve(demo, &folder.join(format!("alone_{}.db", name.to_lowercase())), postgres).await?;
+    let (crowded, pending) = serve(demo, &folder.join(format!("crowded_{}.db", name.to_lowercase())), postgres).await?;
+    let mut crowd = JoinSet::new();
+    for (number, id) in (0..).zip(pending) {
+        crowd.spawn(pipeline(crowded.address, demo.token.clone(), id, POLL * number / PIPELINES));
+    }
+    for (number, (person, is_needed)) in (0..PAGES).zip(READERS.into_iter().cycle()) {
+        let reader = demo.person(person).context("the reader is missing")?.clone();
+        crowd.spawn(page(crowded.address, reader, is_needed.then_some(SPREAD * number / PAGES)));
+    }
+    sleep(POLL).await;
+
+    // Each pipeline renews its long poll twice in this time.
+    let (before, start) = (crowded.cpu()?, Instant::now());
+    sleep(2 * POLL).await;
+    let idle = (crowded.cpu()? - before).as_secs_f64() / start.elapsed().as_secs_f64();
+
+    let mut delays = [Vec::new(), Vec::new()];
+    for round in 0..=ROUNDS {
+        for (server, delays) in [&alone, &crowded].into_iter().zip(&mut delays) {
+            let delay = start_delay(demo, server.address).await?;
+            if round > 0 {
+                delays.push(milliseconds(delay));
+            }
+            sleep(SPREAD).await;
+        }
+    }
+    // None of them ends by itself, so one that has ended has failed.
+    if let Some(ended) = crowd.try_join_next() {
+        ended??;
+    }
+    let [alone, crowded] = delays.map(median);
+    let figures = [alone, crowded, crowded / alone, idle * 100.0];
+    Ok([name.to_owned()].into_iter().chain(figures.map(|figure| format!("{figure:.1}"))).collect())
+}
+
+/// Starts a server with one pending request for each pipeline.
+async fn serve(demo: &Demo, database: &Path, postgres: Option<&str>) -> Result<(Server, Vec<String>)> {
+    demo.copy(database)?;
+    let server = match postgres {
+        Some(postgres) => demo.serve_on_postgres(database, postgres)?,
+        None => demo.serve(database)?,
+    };
+    let mut client = Client::connect(server.address).await?;
+    let mut pending = Vec::new();
+    // The first environment is left for the measured requests.
+    for environment in (1..ENVIRONMENTS).cycle().take(PIPELINES as usize) {
+        pending.push(id_of(&demo.open(&mut client, environment).await?)?);
+    }
+    server.settle().await?;
+    Ok((server, pending))
+}
+
+fn long_poll(id: &str) -> String {
+    format!("/api/v1/requests/{id}?wait={}&while=pending", POLL.as_secs())
+}
+
+async fn pipeline(address: SocketAddr, token: Caller, id: String, start: Duration) -> Result<()> {
+    sleep(start).await;
+    let mut client = Client::connect(address).await?;
+    loop {
+        client.get(&long_poll(&id), Some(&token)).await?;
+    }
+}
+
+/// Follows the news as an open page does. With `reload`, it also loads the inbox that long after each.
+async fn page(address: SocketAddr, reader: Caller, reload: Option<Duration>) -> Result<()> {
+    let mut listener = Client::connect(address).await?;
+    let mut news = listener.events("/live", &reader).await?;
+    loop {
+        let frame = news.frame().await.context("the news ended")??;
+        let has_events = frame.data_ref().is_some_and(|data| String::from_utf8_lossy(data).contains("\"events\":[{"));
+        if let Some(delay) = reload.filter(|_| has_events) {
+            sleep(delay).await;
+            Client::connect(address).await?.get("/approvals", Some(&reader)).await?;
+        }
+    }
+}
+
+/// The time from sending the last approval until the pipeline has its claim, and would start its command.
+async fn start_delay(demo: &Demo, address: SocketAddr) -> Result<Duration> {
+    let (mut pipeline, mut approver) = (Client::connect(address).await?, Client::connect(address).await?);
+    let id = id_of(&demo.open(&mut pipeline, 0).await?)?;
+    demo.review(&mut approver, &id, "priya", "approve").await?;
+    let approved = async {
+        // Pages have caught up with the first approval by then.
+        sleep(2 * SPREAD + Duration::from_millis(500)).await;
+        let start = Instant::now();
+        demo.review(&mut approver, &id, "sofia", "approve").await.map(|_| start)
+    };
+    let claimed = async {
+        let request = json_of(&pipeline.get(&long_poll(&id), Some(&demo.token)).await?)?;
+        ensure!(request["state"] == "approved", "the request is {}", request["state"]);
+        let claim = json!({ "payloadDigest": request["payload"]["digest"] });
+        pipeline.post(&format!("/api/v1/requests/{id}/claim"), Some(&demo.token), &claim).await?;
+        Ok(Instant::now())
+    };
+    let (start, end) = tokio::try_join!(approved, claimed)?;
+    Ok(end - start)
+}

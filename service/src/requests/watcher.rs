@@ -1,0 +1,145 @@
+//! One task for each process wakes the long polls, so that a waiting poll costs nothing.
+//!
+//! After each commit, the task reads which requests have new events, and wakes only their polls. It also checks once a second, for
+//! deadlines and for notifications that were lost. It runs only while someone waits.
+
+use crate::store::watch::{self, Position};
+use crate::store::{Following, facts};
+use crate::{Caller, Error, System};
+use governance::Timestamp;
+use governance::ids::{OrganizationId, RequestId};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::sync::Notify;
+
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The long polls of a process; cheap to clone.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Watcher(Arc<Mutex<Registry>>);
+
+#[derive(Debug, Default)]
+struct Registry {
+    polls: BTreeMap<OrganizationId, BTreeMap<u64, LongPoll>>,
+    next_key: u64,
+    is_running: bool,
+}
+
+#[derive(Debug)]
+struct LongPoll {
+    request: RequestId,
+    caller: Caller,
+    deadline: Option<Timestamp>,
+    wake: Arc<Notify>,
+}
+
+/// A registered long poll. Dropping it ends the registration.
+pub(super) struct Subscription {
+    watcher: Watcher,
+    organization: OrganizationId,
+    key: u64,
+    wake: Arc<Notify>,
+}
+
+impl Watcher {
+    /// Registers a poll. Read the request only afterwards, so that no change is missed.
+    pub(super) fn subscribe(&self, system: &System, caller: &Caller, request: RequestId) -> Subscription {
+        let (organization, wake) = (caller.organization, Arc::new(Notify::new()));
+        let mut registry = self.lock();
+        let key = registry.next_key;
+        registry.next_key += 1;
+        let poll = LongPoll { request, caller: caller.clone(), deadline: None, wake: wake.clone() };
+        registry.polls.entry(organization).or_default().insert(key, poll);
+        if !std::mem::replace(&mut registry.is_running, true) {
+            tokio::spawn(self.clone().run(system.clone(), system.store.changes().follow_all()));
+        }
+        Subscription { watcher: self.clone(), organization, key, wake }
+    }
+
+    async fn run(self, system: System, mut changes: Following) {
+        let mut positions = BTreeMap::new();
+        loop {
+            let _ = tokio::time::timeout(CHECK_INTERVAL, changes.changed()).await;
+            changes.skip_pending();
+            let organizations: Vec<_> = {
+                let mut registry = self.lock();
+                if registry.polls.is_empty() {
+                    registry.is_running = false;
+                    return;
+                }
+                registry.polls.keys().copied().collect()
+            };
+            positions = match self.check(&system, &organizations, &positions).await {
+                Ok(positions) => positions,
+                // Each poll then reads for itself, and answers with the error if it lasts.
+                Err(_) => {
+                    organizations.iter().for_each(|organization| self.wake(*organization, |_| true));
+                    BTreeMap::new()
+                }
+            };
+        }
+    }
+
+    /// Wakes the polls that the changes since `known` concern, and returns the new positions.
+    async fn check(
+        &self,
+        system: &System,
+        organizations: &[OrganizationId],
+        known: &BTreeMap<OrganizationId, Position>,
+    ) -> Result<BTreeMap<OrganizationId, Position>, Error> {
+        let tx = system.store.read_single().await?;
+        let positions = watch::positions(&tx, organizations).await?;
+        for &(organization, position) in &positions {
+            // The sequence goes back when a backup is restored.
+            let Some(known) = known.get(&organization).filter(|known| known.sequence <= position.sequence) else {
+                self.wake(organization, |_| true);
+                continue;
+            };
+            let mut changed = BTreeSet::new();
+            if known.sequence < position.sequence {
+                changed.extend(watch::changed_requests(&tx, organization, known.sequence, position.sequence).await?);
+            }
+            let now = system.now();
+            let is_due = |poll: &LongPoll| poll.deadline.is_some_and(|deadline| deadline <= now);
+            self.wake(organization, |poll| changed.contains(&poll.request) || is_due(poll));
+            if known.facts_version != position.facts_version {
+                let facts = facts::snapshot(&system.store.read().await?, organization).await?.facts;
+                self.wake(organization, |poll| facts.authenticate(&poll.caller).is_err());
+            }
+        }
+        Ok(positions.into_iter().collect())
+    }
+
+    fn wake(&self, organization: OrganizationId, is_concerned: impl Fn(&LongPoll) -> bool) {
+        let registry = self.lock();
+        let polls = registry.polls.get(&organization).into_iter().flat_map(BTreeMap::values);
+        polls.filter(|poll| is_concerned(poll)).for_each(|poll| poll.wake.notify_one());
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Registry> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Subscription {
+    /// Returns when the request may have changed, `deadline` has passed, or the caller can't act anymore.
+    pub(super) async fn woken(&self, deadline: Option<Timestamp>) {
+        if let Some(poll) = self.watcher.lock().polls.get_mut(&self.organization).and_then(|all| all.get_mut(&self.key))
+        {
+            poll.deadline = deadline;
+        }
+        self.wake.notified().await;
+    }
+}
+
+impl Drop for Subscription {
+    fn drop(&mut self) {
+        let mut registry = self.watcher.lock();
+        let Some(polls) = registry.polls.get_mut(&self.organization) else { return };
+        polls.remove(&self.key);
+        if polls.is_empty() {
+            registry.polls.remove(&self.organization);
+        }
+    }
+}

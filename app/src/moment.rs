@@ -45,6 +45,11 @@ impl Moment {
         view! { <Time at=self.local(at) now=self.now /> }.into_any()
     }
 
+    /// Like [`Self::distance`], for something that has happened. It's never ahead, even after the server's clock was set back.
+    pub fn ago(&self, at: Timestamp) -> AnyView {
+        view! { <Time at=self.local(at) now=self.now.max(at) /> }.into_any()
+    }
+
     /// The whole date in the zone.
     pub fn whole(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now full=true /> }.into_any()

@@ -3,6 +3,8 @@
 use crate::Timestamp;
 use crate::zone::Tz;
 use chrono::{NaiveDate, NaiveTime, TimeDelta, TimeZone};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
 
 /// The first instant of a local day. Where midnight comes twice it is the first one; where the clocks skip
 /// midnight, or the whole day, it is the first minute that there is.
@@ -11,6 +13,18 @@ pub fn start_of_day(day: NaiveDate, zone: Tz) -> Timestamp {
     let minutes = (0..2 * 24 * 60).map(|minute| midnight + TimeDelta::minutes(minute));
     let mut there = minutes.filter_map(|minute| zone.from_local_datetime(&minute).earliest());
     there.next().map_or_else(|| midnight.and_utc(), |start| start.to_utc())
+}
+
+/// Reads a day for serde, with an error that says how to write one.
+pub fn deserialize_day<'de, D: Deserializer<'de>>(deserializer: D) -> Result<NaiveDate, D::Error> {
+    String::deserialize(deserializer)?.parse().map_err(|_| D::Error::custom(t!(fields.not_a_day)))
+}
+
+/// Like [`deserialize_day`], for an optional field.
+pub fn deserialize_optional_day<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<NaiveDate>, D::Error> {
+    #[derive(Deserialize)]
+    struct Day(#[serde(deserialize_with = "deserialize_day")] NaiveDate);
+    Ok(Option::<Day>::deserialize(deserializer)?.map(|day| day.0))
 }
 
 /// A day: "12 December 2026".

@@ -71,7 +71,7 @@ async fn waits_are_told_by_day_policy_team_and_project_and_lead_to_their_request
     assert!(!view.counting);
     assert_eq!((view.ended.approved, view.ended.rejected, view.waits.decided), (1, 1, 2));
     let decision = view.waits.decision.unwrap();
-    assert!(is_about(decision.median_seconds, 30) && is_about(decision.p90_seconds, 120), "{decision:?}");
+    assert!(is_about(decision.median_seconds, 75) && is_about(decision.p90_seconds, 120), "{decision:?}");
     assert_eq!(view.steps.iter().map(|step| step.waits.decided).collect::<Vec<_>>(), [0, 0, 0, 2]);
     let named = |groups: &[governance::wire::insights::GroupView]| {
         groups.iter().map(|group| (group.of.name.clone(), group.waits.decided)).collect::<Vec<_>>()

@@ -3,6 +3,8 @@
 use crate::support::world_with_cast;
 use governance::Place;
 use governance::wire::requests::{OpenBody, TargetBody};
+use serde_json::json;
+use service::actions;
 use service::page::Seek;
 use service::requests::{self, Filter};
 use service::search::search;
@@ -73,4 +75,35 @@ async fn anything_is_found_by_its_number_or_a_few_words() {
     let zoe = world.other_owner().await;
     assert_eq!(search(system, &zoe, "webhooks").await.unwrap(), Default::default());
     assert_eq!(search(system, &zoe, &format!("#{first}")).await.unwrap(), Default::default());
+}
+
+#[tokio::test]
+async fn the_list_and_the_search_of_all_pages_find_the_same_requests() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let action = json!({ "key": "dns.change", "name": "Records", "verb": "Repoint" });
+    actions::create(system, &cast.di, &serde_json::from_value(action).unwrap()).await.unwrap();
+    let open = async |action: &str, environment: &str, reason: String| {
+        let target = TargetBody { project: Some("api".into()), environment: Some(environment.into()), cluster: None };
+        let body = OpenBody { action: action.into(), target, reason, ..OpenBody::default() };
+        requests::open(system, &cast.el, body, None).await.unwrap().request.number
+    };
+    let deploy = open("release.deploy", "production", format!("{}Refs OPS-4711", "A long message. ".repeat(40))).await;
+    let dns = open("dns.change", "staging", "Move to İstanbul".into()).await;
+    for (text, numbers) in [
+        ("ops-4711", &[deploy][..]),
+        ("api/production", &[deploy]),
+        ("Deploy production", &[deploy]),
+        ("dns.change", &[dns]),
+        ("repoint", &[dns]),
+        ("istanbul", &[dns]),
+        ("api", &[dns, deploy]),
+        ("deploy staging", &[]),
+    ] {
+        let filter = Filter { text: Some(text.into()), ..Filter::default() };
+        let listed = requests::list(system, &cast.ana, &filter, &Seek::default()).await.unwrap().items;
+        let found = search(system, &cast.ana, text).await.unwrap().requests;
+        assert_eq!(listed.iter().map(|request| request.number).collect::<Vec<_>>(), numbers, "list: {text}");
+        assert_eq!(found.iter().map(|request| request.number).collect::<Vec<_>>(), numbers, "search: {text}");
+    }
 }

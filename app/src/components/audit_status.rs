@@ -18,9 +18,9 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
         </Form>
     };
     let signed = known.checkpoint.as_ref().map(|signed| {
-        view! { <span>{t!(audit.signed_up_to, number = signed.sequence)} {moment.distance(signed.at)}</span> }
+        view! { <span>{t!(audit.signed_up_to, number = signed.sequence)} {moment.ago(signed.at)}</span> }
     });
-    let checked = known.checked_at.map(|at| view! { <span>{rich!(audit.checked, when = moment.distance(at))}</span> });
+    let checked = known.checked_at.map(|at| view! { <span>{rich!(audit.checked, when = moment.ago(at))}</span> });
     let key = known.key.clone().map(|key| {
         view! {
             <span>
@@ -38,7 +38,7 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
     });
     match (known.status, known.fault) {
         (VerificationStatus::Broken, Some(fault)) => {
-            let found = known.found_at.map(|at| view! { {rich!(audit.broken_found, when = moment.distance(at))} });
+            let found = known.found_at.map(|at| view! { {rich!(audit.broken_found, when = moment.ago(at))} });
             let sequence = fault.sequence;
             let holds = match known.verified {
                 0 => t!(audit.none_verified).to_owned(),

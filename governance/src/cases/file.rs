@@ -11,7 +11,6 @@ use crate::policy_file::BindingEntry;
 use crate::request::{StateName, Verdict};
 use crate::wire::break_glass::ScopeBody;
 use crate::zone::Tz;
-use chrono::{DateTime, Utc};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, MapAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer};
@@ -233,7 +232,8 @@ impl<'de> Visitor<'de> for FrozenVisitor {
 
 fn instant<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timestamp, D::Error> {
     parsed(deserializer, t!(policy_tests.expected_time), |text| {
-        DateTime::parse_from_rfc3339(text).ok().map(|at| at.with_timezone(&Utc))
+        // Unlike `parse_from_rfc3339`, this also reads the `+0000` of `date +%z`.
+        text.parse().ok()
     })
 }
 

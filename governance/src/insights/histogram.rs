@@ -34,9 +34,15 @@ impl Histogram {
         self.0.is_empty()
     }
 
-    /// The length that so many of a hundred don't exceed: 50 for the median. `None` where nothing was counted.
+    /// The length that so many of a hundred don't exceed. For 50 it's the median: of an even number, the mean of the two in the
+    /// middle. `None` where nothing was counted.
     pub fn percentile(&self, of_hundred: u64) -> Option<u64> {
-        let wanted = (self.count() * of_hundred).div_ceil(100).max(1);
+        let lower = self.nth((self.count() * of_hundred).div_ceil(100).max(1))?;
+        Some(if of_hundred == 50 { lower.midpoint(self.nth(self.count() / 2 + 1)?) } else { lower })
+    }
+
+    /// Counts from 1, the shortest first.
+    fn nth(&self, wanted: u64) -> Option<u64> {
         let mut seen = 0;
         let reached = self.0.iter().find(|(_, count)| {
             seen += **count;
@@ -61,6 +67,20 @@ fn middle(bucket: u16) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_median_of_an_even_number_is_between_the_two_in_the_middle() {
+        let median = |lengths: &[u64]| {
+            let mut histogram = Histogram::default();
+            lengths.iter().for_each(|seconds| histogram.add(*seconds));
+            histogram.percentile(50)
+        };
+        assert!(median(&[60, 4 * 3600]).unwrap().abs_diff(7230) * 32 <= 7230);
+        assert_eq!(
+            [median(&[2, 10, 20, 30]), median(&[2, 10, 30]), median(&[7]), median(&[])],
+            [Some(15), Some(10), Some(7), None]
+        );
+    }
 
     #[test]
     fn a_length_comes_back_nearly_as_it_was() {

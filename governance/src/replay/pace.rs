@@ -18,7 +18,8 @@ impl Pace {
         took.sort_unstable();
         // The nearest rank: the smallest that so many of a hundred do not exceed.
         let rank = |percent: usize| took.get((took.len() * percent).div_ceil(100).checked_sub(1)?).copied();
-        Some(Self { decisions: took.len(), median: rank(50)?, p90: rank(90)? })
+        let median = (rank(50)? + *took.get(took.len() / 2)?) / 2;
+        Some(Self { decisions: took.len(), median, p90: rank(90)? })
     }
 
     /// How long so many further requests would have waited in all: at the median, and at the p90.
@@ -38,8 +39,8 @@ mod tests {
     #[test]
     fn half_of_the_decisions_take_no_longer_than_the_median_and_nine_of_ten_than_the_p90() {
         let pace = Pace::of((1..=10).rev().map(TimeDelta::minutes).collect()).unwrap();
-        assert_eq!((pace.decisions, pace.median, pace.p90), (10, TimeDelta::minutes(5), TimeDelta::minutes(9)));
-        assert_eq!(pace.of_all(3), (TimeDelta::minutes(15), TimeDelta::minutes(27)));
+        assert_eq!((pace.decisions, pace.median, pace.p90), (10, TimeDelta::seconds(330), TimeDelta::minutes(9)));
+        assert_eq!(pace.of_all(3), (TimeDelta::seconds(990), TimeDelta::minutes(27)));
         let one = Pace::of(vec![TimeDelta::hours(2)]).unwrap();
         assert_eq!((one.median, one.p90), (TimeDelta::hours(2), TimeDelta::hours(2)));
     }

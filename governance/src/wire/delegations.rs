@@ -18,9 +18,11 @@ pub struct DelegationBody {
     pub delegate: String,
     /// The first day, in the organization's time zone, such as `2026-06-08`.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
+    #[serde(deserialize_with = "crate::time::deserialize_day")]
     pub first_day: NaiveDate,
     /// The last day. At most 90 days in all.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
+    #[serde(deserialize_with = "crate::time::deserialize_day")]
     pub last_day: NaiveDate,
     /// Shown to the delegate.
     #[serde(default)]

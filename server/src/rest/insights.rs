@@ -36,6 +36,7 @@ struct Wanted {
     period: Option<String>,
     /// The last day, such as `2026-01-31`. Defaults to today.
     #[param(value_type = Option<String>, format = Date)]
+    #[serde(default, deserialize_with = "governance::time::deserialize_optional_day")]
     until: Option<NaiveDate>,
 }
 
@@ -49,6 +50,7 @@ struct Exported {
     period: Option<String>,
     /// The last day, such as `2026-01-31`. Defaults to today.
     #[param(value_type = Option<String>, format = Date)]
+    #[serde(default, deserialize_with = "governance::time::deserialize_optional_day")]
     until: Option<NaiveDate>,
     /// Start with a byte order mark, which Excel needs to read UTF-8.
     #[serde(default)]
@@ -64,9 +66,11 @@ struct Exported {
 struct Filter {
     /// The first day. Defaults to 4 weeks before `until`.
     #[param(value_type = Option<String>, format = Date)]
+    #[serde(default, deserialize_with = "governance::time::deserialize_optional_day")]
     from: Option<NaiveDate>,
     /// The last day. Defaults to today.
     #[param(value_type = Option<String>, format = Date)]
+    #[serde(default, deserialize_with = "governance::time::deserialize_optional_day")]
     until: Option<NaiveDate>,
     /// Requests that needed approval by this policy, by id.
     policy: Option<Uuid>,

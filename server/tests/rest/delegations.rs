@@ -59,3 +59,13 @@ async fn policies_accept_delegates_only_where_they_say_so() {
     let shown = api.get(&di, &address).await.expect(200);
     assert_eq!(shown["policy"]["allowDelegates"], true);
 }
+
+#[tokio::test]
+async fn a_day_in_another_format_is_answered_with_an_example() {
+    let api = api().await;
+    let di = api.person("di").await;
+    let body = json!({ "delegate": "Ana", "firstDay": "26.12.2026", "lastDay": "2026-12-27" });
+    for answer in [api.post(&di, "/delegations", body).await, api.get(&di, "/insights?until=26.12.2026").await] {
+        assert_eq!(answer.expect(422)["errors"][0]["message"], "must be a day, such as 2026-01-31");
+    }
+}

@@ -34,8 +34,7 @@ async fn create_once(
     body: &DelegationBody,
     key: Option<&Idempotency>,
 ) -> Result<DelegationView, Error> {
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
+    let tx = system.store.write_as(caller).await?;
     let facts = facts::load_for_change(&tx, caller.organization).await?;
     let (roster, zone, now) = (&facts.roster, facts.settings.timezone, system.now());
     let others = delegations::unended(&tx, caller.organization).await?;

@@ -12,8 +12,7 @@ use governance::{Permission, Roster};
 /// # Errors
 /// [`Error::NotFound`], also for one that has ended; a missing permission.
 pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(), Error> {
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
+    let tx = system.store.write_as(caller).await?;
     let roster = facts::load_for_change(&tx, caller.organization).await?.roster;
     let unended = delegations::unended(&tx, caller.organization).await?;
     let found = unended.iter().map(|unended| &unended.delegation).find(|delegation| delegation.id == id);

@@ -1,5 +1,5 @@
-//! What requests are found by: their actions, targets and reasons, in memory. The search looks only here. Lists ask here
-//! which requests can have a text, so none that the database would find may be missing.
+//! The targets and reasons of requests, in memory. A search asks here which requests can have its words, so that a rare word
+//! doesn't make the database read every request.
 //!
 //! None of these ever changes in a request, and an organization counts its requests. So a reader reads only the requests
 //! behind those that are known, along an index, and all others are looked through in memory, equally fast on
@@ -11,9 +11,7 @@ use super::facts::snapshot;
 use super::requests::numbered;
 use super::{Tx, kept};
 use crate::Error;
-use governance::action::Actions;
 use governance::ids::{OrganizationId, RequestId};
-use governance::letters::composed;
 use governance::names;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use std::collections::VecDeque;
@@ -34,42 +32,6 @@ const REASON_MOST: usize = 300;
 
 /// How many requests of all organizations together are kept: some 25 MB, and 100 with long reasons.
 const REQUESTS: usize = 250_000;
-
-/// The words that someone looks for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Words(Vec<String>);
-
-impl Words {
-    /// The words of a text.
-    pub fn of(text: &str) -> Self {
-        Self(names::search_key(text).split(' ').filter(|word| !word.is_empty()).map(str::to_owned).collect())
-    }
-
-    /// Whether there are none.
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    /// Whether a text has all of them, in any order.
-    pub fn are_in(&self, text: &str) -> bool {
-        self.are_in_key(&names::search_key(text))
-    }
-
-    /// Whether each of them is in one of these texts. Plain texts aren't copied, so this suits thousands of them.
-    pub fn are_in_any(&self, texts: &[&str]) -> bool {
-        if !texts.iter().all(|text| text.is_ascii()) {
-            return self.are_in(&texts.join(" "));
-        }
-        let has = |text: &str, word: &str| {
-            text.as_bytes().windows(word.len()).any(|part| part.eq_ignore_ascii_case(word.as_bytes()))
-        };
-        self.0.iter().all(|word| texts.iter().any(|text| has(text, word)))
-    }
-
-    fn are_in_key(&self, key: &str) -> bool {
-        self.0.iter().all(|word| key.contains(word.as_str()))
-    }
-}
 
 /// The texts of an organization's requests, the oldest first.
 #[derive(Debug, Default)]
@@ -95,11 +57,11 @@ struct Block {
 struct Text {
     number: i64,
     id: Uuid,
-    /// Whether the database can find something that its key lacks: the end of a long reason, or a letter before its accent.
+    /// Whether its key lacks the end of a long reason.
     is_inexact: bool,
 }
 
-/// The requests whose action, target or reason can have a text.
+/// The requests whose target or reason can have a text.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Candidates {
     pub ids: Vec<Uuid>,
@@ -111,31 +73,16 @@ pub(super) struct Candidates {
 pub(super) type Kept = kept::Kept<Texts>;
 
 /// The columns of [`select`].
-type Row = (Uuid, i64, String, String, String);
+type Row = (Uuid, i64, String, String);
 
-/// The newest requests that have all of these words, the newest first.
-///
-/// # Errors
-/// Only internal ones.
-pub async fn find(tx: &Tx, organization: OrganizationId, words: &Words, limit: usize) -> Result<Vec<RequestId>, Error> {
-    if words.is_empty() {
-        return Ok(Vec::new());
-    }
-    look(tx, organization, |texts, newest| {
-        let found = texts.search(newest, |key, _| words.are_in_key(key));
-        found.take(limit).map(|text| RequestId(text.id)).collect()
-    })
-    .await
-}
-
-/// The requests that can have a text; `None` if there are more than `most`.
+/// The requests that can have all these search keys; `None` if there are more than `most`.
 pub(super) async fn candidates(
     tx: &Tx,
     organization: OrganizationId,
-    text: &str,
+    words: &[String],
     most: usize,
 ) -> Result<Option<Candidates>, Error> {
-    look(tx, organization, |texts, newest| texts.candidates(newest, text, most)).await
+    look(tx, organization, |texts, newest| texts.candidates(newest, words, most)).await
 }
 
 /// Reads the requests that are new, and gives `work` the texts with the number of the newest that the transaction sees.
@@ -176,7 +123,7 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
         }
         // Another reader may have started again meanwhile. These rows would then leave a gap.
         if texts.newest.max(newest - NEWEST) >= known {
-            texts.add(rows, snapshot.facts.directory.actions());
+            texts.add(rows);
         }
         tx.texts()?.weigh(organization, texts.blocks.len() * BLOCK + 1, REQUESTS);
     }
@@ -184,16 +131,15 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
 
 impl Texts {
     /// Adds newer requests, which come in their order. Another reader may have added some of them.
-    fn add(&mut self, rows: Vec<Row>, actions: &Actions) {
-        for (id, number, action, target, reason) in rows {
+    fn add(&mut self, rows: Vec<Row>) {
+        for (id, number, target, reason) in rows {
             if number <= self.newest {
                 continue;
             }
-            let action = action.parse().map_or_else(|_| action.into(), |action| actions.name(action));
             let start: String = reason.chars().take(REASON_MOST).collect();
             let mut block = self.blocks.pop_back_if(|block| block.texts.len() < BLOCK).unwrap_or_default();
-            let words = format!("{action} {target} {start}");
-            let is_inexact = start.len() < reason.len() || composed(&words) != words;
+            let words = format!("{target} {start}");
+            let is_inexact = start.len() < reason.len();
             block.push(Text { number, id, is_inexact }, &names::search_key(&words));
             self.blocks.push_back(block);
             self.newest = number;
@@ -210,9 +156,8 @@ impl Texts {
         texts.filter(move |(text, key)| text.number <= newest && fits(key, text.is_inexact)).map(|(text, _)| text)
     }
 
-    fn candidates(&self, newest: i64, text: &str, most: usize) -> Option<Candidates> {
-        let part = names::search_key(text);
-        let found = self.search(newest, |key, is_inexact| is_inexact || key.contains(&part));
+    fn candidates(&self, newest: i64, words: &[String], most: usize) -> Option<Candidates> {
+        let found = self.search(newest, |key, is_inexact| is_inexact || words.iter().all(|word| key.contains(word)));
         let ids: Vec<Uuid> = found.take(most + 1).map(|text| text.id).collect();
         let oldest = self.blocks.front().and_then(|block| block.texts.first());
         let unknown_through = oldest.map_or(newest, |oldest| oldest.number - 1).max(self.newest - NEWEST);
@@ -241,7 +186,7 @@ fn lock(texts: &Mutex<Texts>) -> MutexGuard<'_, Texts> {
 pub fn select(organization: OrganizationId, after: i64) -> Select<requests::Entity> {
     requests::Entity::find()
         .select_only()
-        .columns([C::Id, C::Number, C::Action, C::TargetName, C::Reason])
+        .columns([C::Id, C::Number, C::TargetName, C::Reason])
         .filter(C::OrganizationId.eq(organization.0))
         .filter(C::Number.gt(after))
         .order_by_asc(C::Number)
@@ -254,43 +199,28 @@ mod tests {
 
     fn row(number: i64, reason: &str) -> Row {
         let id = Uuid::from_u128(u128::try_from(number).unwrap());
-        (id, number, "release.deploy".to_owned(), "api / production".to_owned(), reason.to_owned())
-    }
-
-    #[test]
-    fn words_are_found_in_any_order_and_spelling() {
-        let text = "api / production: Größere Änderung, retry failed webhooks";
-        for words in ["webhook retry", "PROD api", "grössere", "a\u{308}nderung", " api / production "] {
-            assert!(Words::of(words).are_in(text), "{words}");
-        }
-        assert!(!Words::of("retry staging").are_in(text));
-        assert!(Words::of(" \u{a0} ").is_empty());
-    }
-
-    #[test]
-    fn each_word_can_be_in_another_text() {
-        for name in ["Ana Okafor", "Ána Okafor"] {
-            let is_found = |words: &str| Words::of(words).are_in_any(&[name, "ana@example.com"]);
-            assert!(is_found("OKAFOR example") && is_found("ana@"), "{name}");
-            assert!(!is_found("okafor bo") && !is_found("okaforana") && !is_found("ö"), "{name}");
-        }
+        (id, number, "api / production".to_owned(), reason.to_owned())
     }
 
     fn texts(rows: impl IntoIterator<Item = Row>) -> Texts {
         let mut texts = Texts::default();
-        texts.add(rows.into_iter().collect(), &Actions::default());
+        texts.add(rows.into_iter().collect());
         texts
     }
 
+    fn keys(text: &str) -> Vec<String> {
+        names::search_key(text).split(' ').map(str::to_owned).collect()
+    }
+
     fn numbers(texts: &Texts, newest: i64, words: &str) -> Vec<i64> {
-        let words = Words::of(words);
-        texts.search(newest, |key, _| words.are_in_key(key)).map(|text| text.number).collect()
+        let words = keys(words);
+        texts.search(newest, |key, _| words.iter().all(|word| key.contains(word))).map(|text| text.number).collect()
     }
 
     #[test]
     fn what_two_readers_read_is_kept_once() {
         let mut texts = texts([row(1, "one"), row(2, "two\nlines")]);
-        texts.add(vec![row(2, "two\nlines"), row(3, "three")], &Actions::default());
+        texts.add(vec![row(2, "two\nlines"), row(3, "three")]);
         assert_eq!(numbers(&texts, 3, "api"), [3, 2, 1]);
         assert_eq!(numbers(&texts, 2, "api"), [2, 1], "a transaction that began earlier sees less");
         assert_eq!(numbers(&texts, 3, "lines two"), [2]);
@@ -302,37 +232,23 @@ mod tests {
         let block = i64::try_from(BLOCK).unwrap();
         let mut texts = texts((1..=block + 1).map(|number| row(number, &format!("step {number}."))));
         assert_eq!(numbers(&texts, block + 1, &format!("{block}.")), [block]);
-        assert_eq!(texts.candidates(block + 1, "step 7.", 1).unwrap().unknown_through, 0);
-        texts.add(vec![row(NEWEST + block, "much later")], &Actions::default());
+        assert_eq!(texts.candidates(block + 1, &["step 7.".into()], 1).unwrap().unknown_through, 0);
+        texts.add(vec![row(NEWEST + block, "much later")]);
         assert_eq!(numbers(&texts, NEWEST + block, "api"), [NEWEST + block, block + 1]);
         let none = Candidates { ids: Vec::new(), unknown_through: block };
-        assert_eq!(texts.candidates(NEWEST + block, "step 7.", 1), Some(none));
+        assert_eq!(texts.candidates(NEWEST + block, &keys("step 7."), 1), Some(none));
     }
 
     #[test]
     fn requests_that_were_skipped_between_two_searches_are_unknown() {
         let texts = texts([row(1, "before"), row(NEWEST + 500, "after")]);
-        assert_eq!(texts.candidates(NEWEST + 500, "between", 1).unwrap().unknown_through, 500);
-    }
-
-    #[test]
-    fn each_part_of_a_reason_makes_it_a_candidate() {
-        for reason in ["Fix cafe\u{301} menu", "\u{30ab}\u{3099}イド", "Οδοσήμανση  ΟΔΟΣ", "İzmir\tMaß ﬁx", "한글"]
-        {
-            let texts = texts([row(1, reason)]);
-            let places: Vec<usize> = reason.char_indices().map(|(place, _)| place).chain([reason.len()]).collect();
-            for (index, start) in places.iter().enumerate() {
-                for part in places[index + 1..].iter().map(|end| &reason[*start..*end]) {
-                    assert_eq!(texts.candidates(1, part, 1).unwrap().ids.len(), 1, "{part:?} in {reason:?}");
-                }
-            }
-        }
+        assert_eq!(texts.candidates(NEWEST + 500, &keys("between"), 1).unwrap().unknown_through, 500);
     }
 
     #[test]
     fn a_long_reason_can_have_any_text() {
         let texts = texts([row(1, &"é".repeat(REASON_MOST + 1)), row(2, &"é".repeat(REASON_MOST)), row(3, "Needle")]);
-        assert_eq!(texts.candidates(3, "needle", 2).unwrap().ids, [3, 1].map(Uuid::from_u128));
-        assert_eq!(texts.candidates(3, "needle", 1), None);
+        assert_eq!(texts.candidates(3, &keys("needle"), 2).unwrap().ids, [3, 1].map(Uuid::from_u128));
+        assert_eq!(texts.candidates(3, &keys("needle"), 1), None);
     }
 }

@@ -82,7 +82,7 @@ fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
     let glyph = if own.factor == Factor::Passkey { Glyph::KeyRound } else { Glyph::Clock };
     let (rename, remove) = (format!("rename-{}", own.id), format!("remove-{}", own.id));
     let kind = if own.factor == Factor::Passkey { t!(second_factor.passkey) } else { t!(second_factor.app) };
-    let used = own.used_at.map_or_else(|| t!(second_factor.never_used).into_any(), |at| moment.distance(at));
+    let used = own.used_at.map_or_else(|| t!(second_factor.never_used).into_any(), |at| moment.ago(at));
     let name = own.name.clone();
     let changes = can_change.then(|| {
         let id = own.id.to_string();
@@ -120,7 +120,7 @@ fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
                 <p class="cell-title flex gap-2"><Icon glyph /> {own.name}</p>
                 <p class="text-sm text-muted">{kind}</p>
             </Cell>
-            <Cell label=t!(second_factor.added)>{moment.distance(own.created_at)}</Cell>
+            <Cell label=t!(second_factor.added)>{moment.ago(own.created_at)}</Cell>
             <Cell label=t!(second_factor.last_used)>{used}</Cell>
             <Cell actions=true>{changes}</Cell>
         </Row>

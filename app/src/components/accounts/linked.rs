@@ -19,7 +19,7 @@ pub fn LinkedCard(
         .into_iter()
         .map(|linked| {
             let (account, used) = match linked.account {
-                Some((email, at)) => (Either::Left(email), moment.distance(at)),
+                Some((email, at)) => (Either::Left(email), moment.ago(at)),
                 None => {
                     let href = format!("/login/with/{}?next=%2Faccount", linked.key);
                     (

@@ -82,8 +82,8 @@ fn row(session: SessionLine, moment: Moment) -> impl IntoView {
         <Row>
             <Cell><span class="cell-title">{browser}</span> " " {here}</Cell>
             <Cell label=t!(account.address)>{address}</Cell>
-            <Cell label=t!(account.last_used)>{moment.distance(seen)}</Cell>
-            <Cell label=t!(account.logged_in)>{moment.distance(began)}</Cell>
+            <Cell label=t!(account.last_used)>{moment.ago(seen)}</Cell>
+            <Cell label=t!(account.logged_in)>{moment.ago(began)}</Cell>
             <Cell actions=true>{end}</Cell>
         </Row>
     }

@@ -22,7 +22,7 @@ pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView
             (None, false) => view! { <Badge icon=Glyph::Clock>{t!(break_glass_session.follow_up_open)}</Badge> }.into_any(),
         };
         let done = follow_up.done_at.zip(follow_up.done_by.clone()).map(|(at, by)| {
-            view! { <span>{t!(break_glass_session.follow_up_done_by, name = by.name)} {moment.distance(at)}</span> }
+            view! { <span>{t!(break_glass_session.follow_up_done_by, name = by.name)} {moment.ago(at)}</span> }
         });
         let finish = follow_up.can_finish.then(|| {
             let label = t!(break_glass_session.finish_follow_up_label, follow_up = markdown::plain(&follow_up.what));

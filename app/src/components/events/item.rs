@@ -43,7 +43,7 @@ pub fn EventItem(
     let time = match (audit, story) {
         (true, _) => moment.second(event.at),
         (false, true) => moment.whole(event.at),
-        (false, false) => moment.distance(event.at),
+        (false, false) => moment.ago(event.at),
     };
     // The page of a request shows its reason already.
     let quoted = event.text.as_ref().filter(|_| audit || event.kind != Some(EventKind::RequestOpened));

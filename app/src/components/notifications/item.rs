@@ -51,7 +51,7 @@ pub(super) fn Item(
                 {quoted}
             </div>
             <div class="notification-end">
-                <span>{if whole { moment.clock(at) } else { moment.distance(at) }}</span>
+                <span>{if whole { moment.clock(at) } else { moment.ago(at) }}</span>
                 {mark}
                 {(unread && whole).then_some(read)}
             </div>

@@ -81,7 +81,7 @@ fn item(
         <TimelineItem
             icon=if first { Glyph::Plus } else { Glyph::Pencil }
             sentence
-            time=moment.distance(version.saved_at)
+            time=moment.ago(version.saved_at)
         >
             {what}
             <Disclosure summary=t!(policies.every_field)><Facts>{whole}</Facts></Disclosure>

@@ -28,7 +28,7 @@ pub fn RecentVersions(
         .map(|version| {
             let number = t!(policies.version, number = version.version);
             let sentence = view! { {rich!(policies.version_by, version = <strong>{number}</strong>, name = version.saved_by.name)} }.into_any();
-            view! { <TimelineItem icon=Glyph::History sentence time=moment.distance(version.saved_at) /> }
+            view! { <TimelineItem icon=Glyph::History sentence time=moment.ago(version.saved_at) /> }
         })
         .collect();
     let says = t!(policies.view_versions, count = all);

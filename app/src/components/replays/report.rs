@@ -67,7 +67,7 @@ fn row(request: ReplayedRequest, changes: bool, moment: Moment) -> impl IntoView
         <Row>
             <Cell><a class="cell-title" href=format!("/approvals/{}", request.id)>{headline}</a></Cell>
             <Cell label=t!(replay.requester_column)>{request.requester.name}</Cell>
-            <Cell label=t!(replay.opened_column)>{moment.distance(request.created_at)}</Cell>
+            <Cell label=t!(replay.opened_column)>{moment.ago(request.created_at)}</Cell>
             {approvers}
         </Row>
     }

@@ -33,7 +33,7 @@ pub fn Byline(
     view! {
         <p class="row-meta request-by">
             <span><bdi>{visible(&request.requester.name).0}</bdi> {through}</span>
-            <span>{moment.distance(request.created_at)}</span>
+            <span>{moment.ago(request.created_at)}</span>
             {earlier}
             {later}
         </p>

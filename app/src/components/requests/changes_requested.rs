@@ -47,7 +47,7 @@ pub fn ChangesRequested(
     view! {
         <Notice tone=Tone::Warn icon=Glyph::MessageSquare title=t!(request.changes_requested_title, name)>
             {text.map(|text| view! { <p class="line-clamp-3" dir="auto">{text}</p> })}
-            <p class="text-sm"><a class="link inline-block py-1" href=event>{moment.distance(by.at)}</a></p>
+            <p class="text-sm"><a class="link inline-block py-1" href=event>{moment.ago(by.at)}</a></p>
             {again}
         </Notice>
     }

@@ -74,7 +74,7 @@ pub fn OutcomeCard(
         && may_open
         && super::can_ask(request.action);
     let from = format!("/requests/new?from={}", request.id);
-    let since = moment.distance(request.since);
+    let since = moment.ago(request.since);
     view! {
         <Card title=t!(request_run.outcome_title) id="outcome">
             <div class="grid gap-3">

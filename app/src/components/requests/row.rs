@@ -88,7 +88,7 @@ pub fn RequestRow(
                     {what}
                     <span>{format!("#{}", request.number)}</span>
                     <span><bdi>{visible(&request.requester.name).0}</bdi> {through}</span>
-                    <span>{moment.distance(request.created_at)}</span>
+                    <span>{moment.ago(request.created_at)}</span>
                     {soon(&request, moment)}
                 </p>
             </div>
@@ -185,7 +185,7 @@ fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
 fn decided(request: &RequestView, moment: Moment) -> AnyView {
     view! {
         <StateBadge state=request.state plain=true />
-        <span>{moment.distance(request.since)}</span>
+        <span>{moment.ago(request.since)}</span>
     }
     .into_any()
 }

@@ -16,7 +16,7 @@ pub fn SilentPipeline(
 ) -> impl IntoView {
     view! {
         <Notice tone=Tone::Neutral icon=Glyph::Hourglass title=t!(request.silent_title)>
-            {rich!(request.silent_text, when = moment.distance(since))}
+            {rich!(request.silent_text, when = moment.ago(since))}
         </Notice>
     }
 }

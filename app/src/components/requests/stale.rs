@@ -23,7 +23,7 @@ pub fn StaleCard(
 ) -> impl IntoView {
     let nudge = request.nudge.clone().filter(|_| request.stale)?;
     let last = nudge.last.map(|last| {
-        view! { <p class="text-sm text-muted">{rich!(request.last_nudged, when = moment.distance(last))}</p> }
+        view! { <p class="text-sm text-muted">{rich!(request.last_nudged, when = moment.ago(last))}</p> }
     });
     let act = if nudge.can {
         let says =

@@ -101,7 +101,7 @@ fn FailedRow(mail: FailedMail, moment: Moment) -> impl IntoView {
                 <p class="break-words text-muted">{sentence(&mail.error)}</p>
                 {retry}
             </Cell>
-            <Cell label=t!(email.created)>{moment.distance(mail.created_at)}</Cell>
+            <Cell label=t!(email.created)>{moment.ago(mail.created_at)}</Cell>
         </Row>
     }
 }

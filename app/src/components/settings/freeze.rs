@@ -26,7 +26,7 @@ pub fn FreezeCard(
     let state = match environment.freeze {
         Some(freeze) => view! {
             <Notice tone=Tone::Info icon=Glyph::Snowflake title=t!(environments.frozen)>
-                <p>{rich!(environments.frozen_by, name = frozen_by, when = moment.distance(freeze.at))}</p>
+                <p>{rich!(environments.frozen_by, name = frozen_by, when = moment.ago(freeze.at))}</p>
                 {(!freeze.reason.is_empty()).then(|| view! { <p class="quote">{freeze.reason}</p> })}
             </Notice>
         }

@@ -60,7 +60,7 @@ pub fn MemberFacts(
                 </Fact>
                 <Fact term=t!(members.org_roles)><Chips things=member.org_roles under="/settings/org-roles" /></Fact>
                 <Fact term=t!(members.teams)><Chips things=member.teams under="/settings/teams" /></Fact>
-                <Fact term=t!(members.joined)>{moment.distance(member.joined_at)}</Fact>
+                <Fact term=t!(members.joined)>{moment.ago(member.joined_at)}</Fact>
             </Facts>
         </Card>
     }

@@ -64,6 +64,7 @@ impl Beside {
             let href = list.tab(View::Others);
             view! { <a class="beside-more" href=href>{View::Others.title()} <Icon glyph=Glyph::ChevronRight /></a> }
         });
+        let reloads_for = if list.view == View::Waiting { "needed" } else { "" };
         let place = lines.iter().position(|line| line.id == current).unwrap_or_default();
         let rows = lines.into_iter().enumerate().map(|(at, line)| row(line, &list, current, at + BEFORE < place));
         let rows: Vec<_> = rows.collect();
@@ -72,7 +73,7 @@ impl Beside {
                 <current-line>
                     <nav class="beside" aria-label=t!(inbox.beside_label)>
                         <a class="beside-title" href=whole><Icon glyph=Glyph::ChevronLeft /> {list.view.title()}</a>
-                        <div id=LIVE data-live-list=""><ul class="rows">{rows}</ul></div>
+                        <div id=LIVE data-live-list=reloads_for><ul class="rows">{rows}</ul></div>
                         {others}
                     </nav>
                 </current-line>

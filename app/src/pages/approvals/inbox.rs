@@ -110,6 +110,7 @@ fn inbox(data: Inbox) -> impl IntoView {
         let class = if choose { "rows rows-choose" } else { "rows" };
         view! { <ul class=class id=LIST>{rows.collect_view()}</ul> }.into_any()
     };
+    let reloads_for = if wanted.view == View::Waiting { "needed" } else { "" };
     let title = t!(inbox.tab_title, tab = wanted.view.title());
     let (says, whole) = (summary.clone(), wanted.whole());
     let (form, filters) = filter_form(&wanted, choices);
@@ -131,7 +132,7 @@ fn inbox(data: Inbox) -> impl IntoView {
                     >
                         <a class="btn btn-primary" href=fresh><Icon glyph=Glyph::RefreshCw /> <span data-number=""></span></a>
                     </p>
-                    <Card flush=true><div id=LIVE data-live-list="">{list}</div></Card>
+                    <Card flush=true><div id=LIVE data-live-list=reloads_for>{list}</div></Card>
                     {choose.then(|| view! { <Selection list=LIST /> })}
                 </div>
                 {(count > 0 || paged).then(|| view! {

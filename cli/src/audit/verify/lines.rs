@@ -20,10 +20,15 @@ impl Lines {
     /// # Errors
     /// When it cannot be opened.
     pub fn open(file: &str) -> io::Result<Self> {
-        let from: Box<dyn BufRead> = match file {
+        let mut from: Box<dyn BufRead> = match file {
             "-" => Box::new(io::stdin().lock()),
             path => Box::new(BufReader::with_capacity(BUFFER, File::open(path)?)),
         };
+        // Editors and shells on Windows start a file with a byte order mark.
+        let mark = "\u{feff}".as_bytes();
+        if from.fill_buf()?.starts_with(mark) {
+            from.consume(mark.len());
+        }
         Ok(Self { from, line: Vec::new() })
     }
 

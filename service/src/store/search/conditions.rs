@@ -1,12 +1,12 @@
 //! Criteria as conditions on a row.
 
-use super::{Along, Criteria, States, Text};
+use super::{Along, Criteria, States};
 use crate::store::entities::{pending_policies, request_places, request_policies, requests, reviews};
 use crate::store::unfinished::{Approvable, Delegated, Frozen};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::request::StateName;
-use governance::{Action, Timestamp, names};
-use sea_orm::sea_query::{Expr, ExprTrait, Func, IntoCondition, LikeExpr, Query, SelectStatement, SubQueryStatement};
+use governance::{Timestamp, names};
+use sea_orm::sea_query::{Expr, ExprTrait, IntoCondition, LikeExpr, Query, SelectStatement, SubQueryStatement};
 use sea_orm::{ColumnTrait, Condition};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -49,7 +49,7 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
         all = all.add(common(requests::Column::OpenedAt.lte(through)));
     }
     if let Some(text) = &criteria.text {
-        all = all.add(common(matches(text)));
+        all = all.add(common(text.condition()));
     }
     match &criteria.can_approve {
         Some((true, approvable)) => all.add(can_approve(approvable, now)),
@@ -171,28 +171,6 @@ fn of_request(column: impl sea_orm::sea_query::IntoColumnRef) -> Expr {
 pub fn probe(mut query: SelectStatement) -> Expr {
     query.expr(Expr::value(1)).limit(1);
     Expr::from(SubQueryStatement::from(query)).is_not_null()
-}
-
-fn matches(text: &Text) -> Condition {
-    let mut any = Condition::any();
-    if let Some(number) = text.number {
-        any = any.add(requests::Column::Number.eq(number));
-    }
-    if !text.actions.is_empty() {
-        any = any.add(requests::Column::Action.is_in(text.actions.iter().map(Action::key)));
-    }
-    if !text.requesters.is_empty() {
-        any = any.add(requests::Column::RequesterId.is_in(text.requesters.iter().map(|id| id.0)));
-    }
-    for (pattern, lowered) in patterns(&text.part) {
-        for column in [requests::Column::Reason, requests::Column::TargetName] {
-            let like = LikeExpr::new(pattern.clone()).escape('\\');
-            let column = Expr::col((requests::Entity, column));
-            let column = if lowered { Expr::expr(Func::lower(column)) } else { column };
-            any = any.add(column.like(like));
-        }
-    }
-    any
 }
 
 /// The patterns that find a text however it is spelled, each with whether the column is lowered first. SQLite lowers

@@ -10,9 +10,11 @@
 mod conditions;
 pub mod found_by;
 mod order;
+mod text;
 
 pub(super) use conditions::{common, containing, patterns, probe, reviewed};
 pub use order::{Cursor, Order, risk_rank};
+pub use text::Text;
 
 use super::Tx;
 use super::entities::{request_places, request_policies, requests};
@@ -61,6 +63,11 @@ pub struct Criteria {
 
 impl Criteria {
     /// Whether a request fits as far as no statement asks for it.
+    fn fits(&self, row: &requests::Model) -> bool {
+        self.has(row.id) && self.text.as_ref().is_none_or(|text| text.finds(row))
+    }
+
+    /// The part of [`Self::fits`] that needs only the request's id.
     fn has(&self, id: Uuid) -> bool {
         let needs = |(wanted, needing): &(bool, Vec<Uuid>)| needing.binary_search(&id).is_ok() == *wanted;
         self.needs.as_ref().is_none_or(needs) && !self.except.contains(&id)
@@ -80,19 +87,6 @@ pub enum States {
     Only(StateName),
     /// Stored as expired. Leaves out requests whose deadline has come, until a worker records that.
     RecordedExpired,
-}
-
-/// What a text finds.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Text {
-    /// A part of the reason or of the target.
-    pub part: String,
-    /// The number that it stands for, if it does.
-    pub number: Option<i64>,
-    /// The actions that it is a part of.
-    pub actions: Vec<governance::Action>,
-    /// The members of whose name it is a part.
-    pub requesters: Vec<MemberId>,
 }
 
 /// Requests in an order, from behind a place in it.
@@ -129,7 +123,7 @@ pub async fn find_few(
     now: Timestamp,
 ) -> Result<Vec<Request>, Error> {
     let mut rows = select_few(organization, criteria, ids, now).all(&**tx).await?;
-    rows.retain(|row| criteria.has(row.id));
+    rows.retain(|row| criteria.fits(row));
     rows.sort_by_key(|row| place(row, order).rank());
     of_rows(tx, rows, now).await
 }
@@ -175,7 +169,7 @@ async fn of_database(
         let rows = requests::Model::find_by_statement(query).all(&**tx).await?;
         let is_last = (rows.len() as u64) < page.limit;
         page.after = rows.last().map(|row| place(row, page.order));
-        found.extend(rows.into_iter().filter(|row| criteria.has(row.id)));
+        found.extend(rows.into_iter().filter(|row| criteria.fits(row)));
         if is_last || found.len() >= wanted {
             found.truncate(wanted);
             return Ok(found);
@@ -258,9 +252,11 @@ async fn of_rare_text(
     page: &Part,
     now: Timestamp,
 ) -> Result<Option<Vec<requests::Model>>, Error> {
-    let Some(text) = criteria.text.as_ref().filter(|text| text.actions.is_empty() && text.requesters.is_empty()) else {
+    let Some(text) = &criteria.text else { return Ok(None) };
+    let words = text.words_in_texts();
+    if words.is_empty() {
         return Ok(None);
-    };
+    }
     // The database is quick where it has only a few requests to look through.
     if criteria.requester.is_some()
         || criteria.number.is_some()
@@ -268,8 +264,7 @@ async fn of_rare_text(
     {
         return Ok(None);
     }
-    let Some(Candidates { mut ids, unknown_through }) = texts::candidates(tx, organization, &text.part, RARE).await?
-    else {
+    let Some(Candidates { mut ids, unknown_through }) = texts::candidates(tx, organization, &words, RARE).await? else {
         return Ok(None);
     };
     if let Some(number) = text.number {
@@ -279,7 +274,7 @@ async fn of_rare_text(
     let mut rows =
         if ids.is_empty() { Vec::new() } else { select_few(organization, criteria, &ids, now).all(&**tx).await? };
     rows.retain(|row| {
-        row.number > unknown_through && criteria.has(row.id) && page.after.is_none_or(|after| rank(row) > after.rank())
+        row.number > unknown_through && criteria.fits(row) && page.after.is_none_or(|after| rank(row) > after.rank())
     });
     if unknown_through > 0 {
         let older = Criteria { through: Some(unknown_through), ..criteria.clone() };

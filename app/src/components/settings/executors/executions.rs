@@ -74,7 +74,7 @@ fn Line(row: ExecutionRow, moment: Moment) -> impl IntoView {
             </Cell>
             <Cell label=t!(executors.state)><ExecutionBadge state attempts /></Cell>
             <Cell label=t!(executors.result)><span class="break-words text-muted">{came_of}</span></Cell>
-            <Cell label=t!(executors.approved)><span class="whitespace-nowrap">{moment.distance(row.created_at)}</span></Cell>
+            <Cell label=t!(executors.approved)><span class="whitespace-nowrap">{moment.ago(row.created_at)}</span></Cell>
         </Row>
     }
 }

@@ -58,7 +58,7 @@ fn Attempt(attempt: AttemptView, moment: Moment) -> impl IntoView {
         (true, None) => ().into_any(),
     };
     view! {
-        <TimelineItem icon tone sentence time=moment.distance(attempt.at)>
+        <TimelineItem icon tone sentence time=moment.ago(attempt.at)>
             {response}
         </TimelineItem>
     }

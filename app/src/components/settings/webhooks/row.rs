@@ -20,7 +20,7 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
             view! {
                 <DeliveryBadge state=last.state failed />
                 " "
-                <span class="text-muted">{moment.distance(last.at)}</span>
+                <span class="text-muted">{moment.ago(last.at)}</span>
             }
             .into_any()
         }

@@ -27,7 +27,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
             view! {
                 <span class="flex flex-wrap items-center gap-x-2">
                     <DeliveryBadge state=last.state failed=last.error.is_some() />
-                    <a class="link" href=href>{moment.distance(last.at)}</a>
+                    <a class="link" href=href>{moment.ago(last.at)}</a>
                 </span>
                 <span class="text-sm text-muted">{result(last.status, last.error.as_deref())}</span>
             }
@@ -55,7 +55,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
                 <Fact term=t!(webhooks.last_delivery)>{last}</Fact>
                 <Fact term=t!(webhooks.waiting)>{waiting}</Fact>
                 <Fact term=t!(webhooks.given_up)><Dead webhook /></Fact>
-                <Fact term=t!(webhooks.created)>{moment.distance(created_at)}</Fact>
+                <Fact term=t!(webhooks.created)>{moment.ago(created_at)}</Fact>
             </Facts>
         </div>
     };

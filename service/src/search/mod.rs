@@ -1,9 +1,11 @@
 //! Finding anything by its number or a few words.
 //!
-//! Requests are looked for in memory (`store/texts.rs`), by a number along an index. Everything else is among the facts that
-//! are in memory already.
+//! Requests are found as in their lists. Everything else is among the facts that are in memory already.
 
-use crate::store::texts;
+mod words;
+
+use crate::page::Seek;
+use crate::requests::{Filter, find};
 use crate::store::{facts, requests};
 use crate::{Caller, Error, System};
 use governance::ids::{MemberId, RequestId, TeamId, TemplateId};
@@ -13,7 +15,7 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
 use governance::{Facts, Place};
 
-pub use crate::store::texts::Words;
+pub use words::Words;
 
 /// How many of a kind are found at most.
 pub const MOST: usize = 8;
@@ -42,7 +44,7 @@ pub struct FoundMember {
 /// How long what is looked for can be, in characters.
 const TEXT_MOST: usize = 200;
 
-/// Everything that has all words of a text: requests in their action, target and reason, all else in its names. Every
+/// Everything that has all words of a text: requests in their action, target, reason and requester, all else in its names. Every
 /// member sees what it finds.
 ///
 /// # Errors
@@ -53,20 +55,21 @@ pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Foun
     if words.is_empty() || text.chars().count() > TEXT_MOST {
         return Ok(Found::default());
     }
-    let (ids, facts) = {
-        let tx = system.store.read().await?;
-        tx.permissions(caller).await?;
-        let mut ids: Vec<RequestId> = Vec::new();
-        if let Some(number) = number(text) {
-            ids.extend(requests::numbered(&tx, caller.organization, number).await?);
+    let tx = system.store.read().await?;
+    tx.permissions(caller).await?;
+    let mut ids: Vec<RequestId> = Vec::new();
+    if let Some(number) = number(text) {
+        ids.extend(requests::numbered(&tx, caller.organization, number).await?);
+    }
+    let facts = facts::load(&tx, caller.organization).await?;
+    let (filter, first) =
+        (Filter { text: Some(text.to_owned()), ..Filter::default() }, Seek { after: None, limit: Some(MOST as u64) });
+    for request in find(&tx, caller, &filter, &first, &facts, system.now()).await?.items {
+        if !ids.contains(&request.id) && ids.len() < MOST {
+            ids.push(request.id);
         }
-        for id in texts::find(&tx, caller.organization, &words, MOST).await? {
-            if !ids.contains(&id) && ids.len() < MOST {
-                ids.push(id);
-            }
-        }
-        (ids, facts::load(&tx, caller.organization).await?)
-    };
+    }
+    drop(tx);
     let requests = if ids.is_empty() { Vec::new() } else { crate::requests::show_all(system, caller, &ids).await? };
     Ok(Found { requests, ..among(&facts, &words) })
 }

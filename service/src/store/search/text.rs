@@ -1,0 +1,92 @@
+//! Finding requests by a text. Lists and the search of all pages use the same rule: each word is part of the reason, the target,
+//! the action or the requester's name, in any order and spelling.
+//!
+//! Databases compare letters differently, so their condition only narrows the rows down, and [`Text::finds`] decides.
+
+use super::conditions::containing;
+use crate::store::entities::requests::{self, Column as C};
+use governance::ids::MemberId;
+use governance::{Action, names};
+use sea_orm::sea_query::{Expr, ExprTrait, Func};
+use sea_orm::{ColumnTrait, Condition};
+
+/// The database is asked about this many words, the longest ones.
+const MAX_WORDS_IN_SQL: usize = 4;
+
+/// A word in more names than this hardly narrows anything down.
+const MAX_REQUESTERS_IN_SQL: usize = 500;
+
+/// A text to search for.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Text {
+    pub part: String,
+    /// The request number that the whole text stands for, if any.
+    pub number: Option<i64>,
+    /// The actions that have any of the words, each with the [search key](names::search_key) of its key, name and verb.
+    pub actions: Vec<(Action, String)>,
+    /// The members whose names have any of the words, each with the search key of the name.
+    pub requesters: Vec<(MemberId, String)>,
+}
+
+impl Text {
+    /// Returns the words as search keys, the longest first. A slash separates words, so `api/production` finds that target.
+    pub fn words(&self) -> Vec<String> {
+        let key = names::search_key(&self.part);
+        let mut words: Vec<String> = key.split([' ', '/']).filter(|word| !word.is_empty()).map(str::to_owned).collect();
+        words.sort_by_key(|word| std::cmp::Reverse(word.len()));
+        if words.is_empty() { vec![key] } else { words }
+    }
+
+    /// The words that only a reason or a target can have.
+    pub(super) fn words_in_texts(&self) -> Vec<String> {
+        let mut words = self.words();
+        words.retain(|word| self.actions_with(word).next().is_none() && self.requesters_with(word).next().is_none());
+        words
+    }
+
+    pub(super) fn finds(&self, row: &requests::Model) -> bool {
+        let texts = names::search_key(&format!("{} {}", row.target_name, row.reason));
+        let has = |word: &String| {
+            texts.contains(word)
+                || self.actions_with(word).any(|action| action.key() == row.action)
+                || self.requesters_with(word).any(|requester| requester.0 == row.requester_id)
+        };
+        self.number == Some(row.number) || self.words().iter().all(has)
+    }
+
+    /// Holds for every row that [`Self::finds`], and for few others.
+    pub(super) fn condition(&self) -> Condition {
+        let words = self.words();
+        let all = words.iter().take(MAX_WORDS_IN_SQL).filter_map(|word| self.condition_for(word));
+        let all = all.fold(Condition::all(), Condition::add);
+        Condition::any().add_option(self.number.map(|number| C::Number.eq(number))).add(all)
+    }
+
+    fn condition_for(&self, word: &str) -> Option<Condition> {
+        let requesters: Vec<_> = self.requesters_with(word).map(|id| id.0).collect();
+        let actions: Vec<_> = self.actions_with(word).map(Action::key).collect();
+        if requesters.len() > MAX_REQUESTERS_IN_SQL {
+            return None;
+        }
+        let mut any = Condition::any()
+            .add_option((!actions.is_empty()).then(|| C::Action.is_in(actions)))
+            .add_option((!requesters.is_empty()).then(|| C::RequesterId.is_in(requesters)));
+        for column in [C::Reason, C::TargetName] {
+            let column = || Expr::col((requests::Entity, column));
+            // Beyond ASCII, only the search key can tell: `İstanbul` has `istanbul`, and `Maß` has `mass`.
+            let is_beyond_ascii = Expr::expr(Func::cust("octet_length").arg(column())).ne(Func::char_length(column()));
+            any = any
+                .add(is_beyond_ascii)
+                .add_option(word.is_ascii().then(|| containing(Func::lower(column()).into(), word)));
+        }
+        Some(any)
+    }
+
+    fn actions_with(&self, word: &str) -> impl Iterator<Item = &Action> {
+        self.actions.iter().filter(move |(_, key)| key.contains(word)).map(|(action, _)| action)
+    }
+
+    fn requesters_with(&self, word: &str) -> impl Iterator<Item = MemberId> {
+        self.requesters.iter().filter(move |(_, key)| key.contains(word)).map(|(id, _)| *id)
+    }
+}

@@ -58,6 +58,9 @@ mod m0040_event_references;
 mod m0041_scim;
 mod m0042_request_lookups;
 mod m0043_insight_lists;
+mod m0044_one_aim;
+mod m0045_bound_inputs;
+mod m0046_message_settings;
 
 /// All migrations, in their order. [`up`] runs them in one transaction: some lift what keeps the log append-only
 /// until they are done.
@@ -111,6 +114,9 @@ impl MigratorTrait for Migrator {
             Box::new(m0041_scim::Migration),
             Box::new(m0042_request_lookups::Migration),
             Box::new(m0043_insight_lists::Migration),
+            Box::new(m0044_one_aim::Migration),
+            Box::new(m0045_bound_inputs::Migration),
+            Box::new(m0046_message_settings::Migration),
         ]
     }
 }

@@ -45,7 +45,7 @@ pub enum Error {
     /// It clashes with what is there, or with what somebody else just did.
     #[error("{0}")]
     Conflict(String),
-    /// Somebody acts at this moment on what it changes besides; trying again helps.
+    /// No longer returned, since writers wait for each other. It stays for programs that match on it.
     #[error("{}", t!(errors.busy))]
     Busy,
     /// It would make policies or requests impossible, or change memberships that it doesn't name, and the caller has not

@@ -3,9 +3,11 @@
 use crate::accounts::attempts::{Attempts, LoginLimits};
 use crate::accounts::password::Hashing;
 use crate::accounts::providers::Provider;
+use crate::actions::schema::SchemaChecker;
 use crate::clock::Clock;
 use crate::policies::Analyses;
 use crate::rate::Limiter;
+use crate::requests::Watcher;
 use crate::store::Store;
 use governance::Timestamp;
 use governance::audit::SigningKey;
@@ -14,6 +16,7 @@ use governor::Quota;
 use messages::outgoing::Network;
 use std::num::NonZeroU32;
 use std::sync::Arc;
+use tokio::sync::Semaphore;
 use uuid::Uuid;
 
 /// The process's shared things; cheap to clone.
@@ -26,6 +29,10 @@ pub struct System {
     attempts: Arc<Attempts>,
     token_rate: Option<Arc<Limiter<TokenId>>>,
     analyses: Arc<Analyses>,
+    schemas: SchemaChecker,
+    watcher: Watcher,
+    /// Lets one open page at a time read its news, so that a change doesn't make hundreds compete with other calls.
+    live_reads: Arc<Semaphore>,
     audit_key: AuditKey,
     egress: Arc<[Network]>,
     mail_from: Option<Arc<str>>,
@@ -55,6 +62,9 @@ impl System {
             attempts: Arc::new(Attempts::new(clock.clone(), LoginLimits::default())),
             token_rate: None,
             analyses: Arc::default(),
+            schemas: SchemaChecker::default(),
+            watcher: Watcher::default(),
+            live_reads: Arc::new(Semaphore::new(1)),
             audit_key: AuditKey::Kept,
             egress: Arc::new([]),
             mail_from: None,
@@ -178,6 +188,18 @@ impl System {
     /// Analyses of policies, which wait for their turn.
     pub(crate) fn analyses(&self) -> &Arc<Analyses> {
         &self.analyses
+    }
+
+    pub(crate) fn schemas(&self) -> &SchemaChecker {
+        &self.schemas
+    }
+
+    pub(crate) fn watcher(&self) -> &Watcher {
+        &self.watcher
+    }
+
+    pub(crate) fn live_reads(&self) -> &Semaphore {
+        &self.live_reads
     }
 
     /// Now.

@@ -49,6 +49,7 @@ mod replay_plans;
 mod requests;
 mod resources;
 mod review_many;
+mod revocation;
 mod schema;
 mod search;
 mod service_accounts;

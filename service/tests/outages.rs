@@ -6,11 +6,12 @@ use crate::live::{another_process, deploy, gate};
 use crate::support::database::Database;
 use crate::support::{Cast, World, world_with_cast};
 use governance::wire::directory::TeamBody;
+use governance::wire::policies::BindBody;
 use sea_orm::ConnectionTrait;
 use service::live::sequence;
 use service::search::search;
 use service::store::{Outage, Store};
-use service::{Error, directory, requests};
+use service::{Error, bindings, directory, policies, requests};
 use std::time::{Duration, Instant};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
@@ -244,5 +245,39 @@ async fn requests_that_a_failover_lost_are_not_counted_or_found_any_more() {
         let found = search(&other, &cast.el, "fix").await.unwrap();
         assert_eq!(search(&world.system, &cast.el, "fix").await.unwrap(), found, "{opened}");
         lose_all().await;
+    }
+}
+
+#[tokio::test]
+async fn a_policy_version_that_a_restore_lost_is_forgotten() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let body = serde_json::json!({ "name": "Gate", "scope": "organization", "actions": ["release.deploy"],
+        "approvers": { "users": ["Ana"] } });
+    let policy = policies::create(system, &cast.di, &serde_json::from_value(body).unwrap(), None).await.unwrap().id;
+    let binding = BindBody { policy: policy.to_string(), organization: Some(true), ..BindBody::default() };
+    bindings::bind(system, &cast.di, &binding, "", None).await.unwrap();
+    let events = sequence(system, &cast.el).await.unwrap();
+    let lost = deploy(system, &cast.el).await.number;
+    assert_eq!(requests::counts(system, &cast.ana).await.unwrap().waiting_for_me, 1);
+
+    // After the restore, the same version of the policy is saved with another approver.
+    let (ana, bo) = (cast.ana.member, cast.bo.member);
+    let restore = [
+        format!("DELETE FROM events WHERE organization_id = ACME AND sequence > {events}"),
+        format!("DELETE FROM requests WHERE organization_id = ACME AND number = {lost}"),
+        "DELETE FROM pending_policies".to_owned(),
+        format!("UPDATE policy_versions SET template = replace(template, '{ana}', '{bo}')"),
+        format!(
+            "UPDATE organizations SET event_sequence = {events}, request_sequence = {lost} - 1, \
+             facts_version = id, \
+             event_at = (SELECT max(at) FROM events WHERE organization_id = organizations.id) WHERE name = 'Acme'"
+        ),
+    ];
+    run(&intruder(&world).await, &restore.each_ref().map(String::as_str)).await;
+    world.clock.advance(chrono::TimeDelta::minutes(1));
+    deploy(&another_process(&world).await, &cast.el).await;
+    for (who, waiting) in [(&cast.ana, 0), (&cast.bo, 1)] {
+        assert_eq!(requests::counts(system, who).await.unwrap().waiting_for_me, waiting);
     }
 }

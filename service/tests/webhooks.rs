@@ -331,7 +331,20 @@ async fn a_test_tells_what_came_of_it_and_is_no_event() {
 }
 
 #[tokio::test]
-async fn what_was_delivered_is_kept_for_a_month_and_what_was_not_for_longer() {
+async fn a_failed_delivery_is_deleted_after_30_days() {
+    let (world, cast) = world_with_cast().await;
+    let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
+    happen(&world, &cast.di, "fails").await;
+    give_up(&world, 16).await;
+    assert_eq!(sending::forget(&world.system).await.unwrap(), 0, "it still waits for its last attempt");
+    give_up(&world, 1).await;
+    world.clock.advance(TimeDelta::days(30));
+    assert_eq!(sending::forget(&world.system).await.unwrap(), 1);
+    assert!(list(&world, &cast, hook.id, None).await.is_empty());
+}
+
+#[tokio::test]
+async fn a_delivery_is_kept_for_a_month_or_while_it_waits() {
     let (world, cast) = world_with_cast().await;
     let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
     happen(&world, &cast.di, "arrives").await;

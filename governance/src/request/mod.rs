@@ -13,6 +13,7 @@ mod bypass;
 mod cancel;
 mod claim;
 mod comment;
+mod empty_names;
 mod expire;
 mod names;
 mod nudge;
@@ -28,6 +29,7 @@ mod together;
 pub use crate::state::{Basis, State, StateName, Verdict};
 pub use bypass::Bypassed;
 pub use claim::ClaimDecision;
+pub(crate) use empty_names::EmptyNames;
 pub use nudge::NUDGE_PAUSE;
 pub use open::RequestInput;
 pub use outcome::Outcome;
@@ -83,6 +85,8 @@ pub struct Request {
     pub target: Target,
     /// The cluster at which the target stood when the request was opened.
     pub cluster: Option<ClusterId>,
+    /// Whether the target names the cluster that hosted its environment then. That's the same target as without the cluster.
+    pub names_host: bool,
     /// What it touches, where that is more than the target: policies that match at any of these
     /// apply.
     pub touches: BTreeSet<Target>,

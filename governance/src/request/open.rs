@@ -84,6 +84,7 @@ impl Request {
             definition: facts.directory.actions().meaning(input.action).into(),
             target: input.target,
             cluster: facts.directory.cluster_of(&input.target),
+            names_host: facts.directory.names_host(&input.target),
             touches: input.touches,
             target_name: facts.directory.name(&input.target),
             requester: input.requester,

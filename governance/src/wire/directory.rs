@@ -174,6 +174,11 @@ pub struct EnvironmentView {
     pub inherited_labels: BTreeMap<String, String>,
 }
 
+/// Reads `null` as an empty name, to tell it from a field that is left out.
+fn null_as_empty<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    Option::deserialize(deserializer).map(|name| Some(name.unwrap_or_default()))
+}
+
 /// `POST /environments`, `PUT /environments/{id}`. Name the project and the cluster by slug or id.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -181,7 +186,9 @@ pub struct EnvironmentView {
 pub struct EnvironmentBody {
     pub project: String,
     pub name: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
+    /// The cluster that hosts it, or `null` for none. Leaving it out also means none, but is refused if that would take the
+    /// environment out of a policy.
+    #[serde(deserialize_with = "null_as_empty", skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
     /// Other names that pipelines can use, such as `review/login`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -216,7 +223,9 @@ pub struct ClusterView {
 pub struct ClusterBody {
     pub slug: String,
     pub name: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
+    /// The environment that it counts as, or `null` for none. Leaving it out also means none, but is refused if that would take
+    /// the cluster out of a policy.
+    #[serde(deserialize_with = "null_as_empty", skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
     /// Other names that pipelines can use, such as `me@prod.eu-west-1.eksctl.io`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -419,4 +428,13 @@ pub struct OrganizationBody {
     /// Leave out to keep it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub require_second_factor: Option<bool>,
+}
+
+/// What emails and chat messages say. `GET` and `PUT /message-settings`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct MessageSettings {
+    /// Whether they summarize what a request's payload changes. On by default.
+    pub show_changes: bool,
 }

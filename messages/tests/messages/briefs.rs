@@ -34,6 +34,6 @@ fn what_is_different_from_the_current_version_is_told_without_secrets() {
         before: Some(text("1.5.0", "hunter2")),
     };
     let told = Brief::of(&request, Some(&payload), None, &facts, "", noon()).payload;
-    let changes = ["image 1.5.0 → 1.5.1", "password •••••••• → ••••••••"].map(str::to_owned);
+    let changes = ["image 1.5.0 → 1.5.1", "password changed"].map(str::to_owned);
     assert_eq!(told, Some(PayloadBrief::Difference(changes.to_vec())));
 }

@@ -1,10 +1,11 @@
 //! The names that members have at GitHub and GitLab. By these a pipeline says who started its job.
 
-use crate::store::{events, facts, members, organizations};
+use crate::store::{events, facts, members};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::fields::required_line;
 use governance::letters::lower;
+use governance::people::account_name;
 use governance::wire::service_accounts::CodeHostNames;
 use governance::{CodeHost, FieldErrors, Roster};
 
@@ -27,14 +28,12 @@ pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Err
 /// [`Error::TokenForbidden`] for API tokens; [`Error::Invalid`] with the fields of [`CodeHostNames`].
 pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Result<CodeHostNames, Error> {
     caller.in_person(t!(errors.change_account))?;
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
-    organizations::lock(&tx, caller.organization).await?;
+    let tx = system.store.write_as(caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let mut errors = FieldErrors::default();
     let mut changes = Vec::new();
     for (host, text) in [(CodeHost::GitHub, &body.github), (CodeHost::GitLab, &body.gitlab)] {
-        let name = text.as_deref().map(|text| text.trim().trim_start_matches('@')).filter(|name| !name.is_empty());
+        let name = text.as_deref().map(account_name).filter(|name| !name.is_empty());
         let name = name.map(|name| lower(&required_line(&mut errors, host.word(), name, LONGEST)));
         if name.as_deref() == roster.name_at(host, caller.member) {
             continue;

@@ -52,7 +52,7 @@ async fn create_once(
 ) -> Result<Invited, Error> {
     let secret = secret::random();
     let (hash, now) = (secret::fingerprint(&secret), system.now());
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
         let invitation = invitations::lock(&tx, caller.organization, id.into(), now).await?;
@@ -64,7 +64,6 @@ async fn create_once(
     let id: InvitationId = system.new_id();
     // Before who is invited already is looked up: a call with this key that is ahead is waited for.
     remember(&tx, caller, key, id.0, now).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let waiting = invitations::waiting(&tx, caller.organization, now).await?;
     let invitation = drafted(id, system, caller, body, &roster, &waiting)?;
@@ -155,7 +154,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView
 /// # Errors
 /// A missing permission, [`Error::NotFound`].
 pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Result<(), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
     let invitation = invitations::lock(&tx, caller.organization, id, system.now()).await?;
     invitations::revoke(&tx, id, system.now()).await?;
@@ -262,9 +261,11 @@ async fn join(
 
 /// The waiting invitation with this secret, if who sent it still could.
 async fn standing(tx: &Tx, system: &System, secret: &str, lock: bool) -> Result<(Invitation, Roster), Error> {
-    let invitation = invitations::by_hash(tx, &secret::fingerprint(secret), system.now(), lock).await?;
+    let hash = secret::fingerprint(secret);
+    let mut invitation = invitations::by_hash(tx, &hash, system.now(), false).await?;
     if lock {
         organizations::lock(tx, invitation.organization).await?;
+        invitation = invitations::by_hash(tx, &hash, system.now(), true).await?;
     }
     let roster = facts::roster(tx, invitation.organization).await?;
     let stands = invitation.invited_by.is_none_or(|by| {

@@ -14,8 +14,7 @@ use governance::wire::break_glass::SessionView;
 pub async fn finish_follow_up(system: &System, caller: &Caller, id: FollowUpId) -> Result<SessionView, Error> {
     in_person(caller)?;
     let organization = caller.organization;
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
+    let tx = system.store.write_as(caller).await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let found = break_glass::by_follow_up(&tx, organization, id).await?;
     let (kept, mut found) = found.ok_or(Error::NotFound(t!(errors.follow_up)))?;

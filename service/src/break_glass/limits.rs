@@ -24,7 +24,7 @@ pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Erro
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`LimitsBody`], a missing permission.
 pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> Result<LimitsBody, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     let mut limits = body.check()?;
     let facts = facts::load_for_change(&tx, caller.organization).await?;

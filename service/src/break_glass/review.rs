@@ -26,8 +26,7 @@ pub async fn review(
 ) -> Result<SessionView, Error> {
     in_person(caller)?;
     let organization = caller.organization;
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
+    let tx = system.store.write_as(caller).await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let kept = break_glass::read(&tx, organization, id).await?;
     let at = facts.sessions.instant(system.now());

@@ -1,8 +1,7 @@
 //! Ending a session before its time.
 
-use super::ending::Approved;
+use super::ending::end_session;
 use super::{in_person, view};
-use crate::requests::superseding::undisturbed;
 use crate::store::{break_glass, facts};
 use crate::{Caller, Error, System};
 use governance::ids::BreakGlassSessionId;
@@ -22,25 +21,14 @@ pub async fn revoke(
 ) -> Result<SessionView, Error> {
     in_person(caller)?;
     let because = check_text("reason", &body.reason)?;
-    undisturbed(|| revoke_once(system, caller, id, &because)).await
-}
-
-async fn revoke_once(
-    system: &System,
-    caller: &Caller,
-    id: BreakGlassSessionId,
-    because: &str,
-) -> Result<SessionView, Error> {
     let now = system.now();
     let organization = caller.organization;
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
-    let approved = Approved::of(&tx, organization, id, now).await?;
+    let tx = system.store.write_as(caller).await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let session = break_glass::read(&tx, organization, id).await?.session;
     let at = facts.sessions.instant(now);
-    let step = session.revoke(caller.member, because, &facts, at)?;
-    approved.end(&tx, &step, &facts, now).await?;
+    let step = session.revoke(caller.member, &because, &facts, at)?;
+    end_session(&tx, organization, &step, &facts, now).await?;
     let facts = facts::load(&tx, organization).await?;
     let kept = break_glass::read(&tx, organization, id).await?;
     let seen = view(&tx, system, caller, kept, &facts).await?;

@@ -3,13 +3,13 @@
 use super::{in_person, view};
 use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in};
-use crate::requests::superseding::undisturbed;
 use crate::store::idempotency::{once, recall, remember};
 use crate::store::{Tx, break_glass, events, facts, requests, tokens};
 use crate::{Caller, Error, Idempotency, System, input};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Limits, NewSession};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId, TokenId};
+use governance::payload::BoundInputs;
 use governance::request::Request;
 use governance::wire::Ref;
 use governance::wire::break_glass::{SessionPayload, StartBody, Started};
@@ -31,7 +31,7 @@ pub async fn start(
     key: Option<&Idempotency>,
 ) -> Result<Started, Error> {
     in_person(caller)?;
-    once(key, || undisturbed(|| start_once(system, caller, body, key))).await
+    once(key, || start_once(system, caller, body, key)).await
 }
 
 async fn start_once(
@@ -40,7 +40,7 @@ async fn start_once(
     body: &StartBody,
     key: Option<&Idempotency>,
 ) -> Result<Started, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::BreakGlassInitiate).await?;
     let facts = facts::load_for_change(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
@@ -58,6 +58,7 @@ async fn start_once(
         touches: BTreeSet::new(),
         reason,
         payload: Some(Payload::Json { json: json.into(), before: None }),
+        bound: BoundInputs::default(),
         resubmission_of: None,
         triggered_by: None,
     };

@@ -7,10 +7,9 @@
 
 use super::{grants, impact, reading, views};
 use crate::accounts::providers::Managed;
-use crate::break_glass::ending::Approved;
+use crate::break_glass::ending;
 use crate::page::Seek;
-use crate::requests::superseding::undisturbed;
-use crate::store::{Tx, erasures, events, facts, members, organizations, scim};
+use crate::store::{Tx, erasures, events, facts, members, scim};
 use crate::{Caller, Error, System, delegations, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, OrgRoleId, TeamId};
@@ -89,20 +88,8 @@ pub async fn update(
     body: MemberBody,
     confirmed: Option<Digest>,
 ) -> Result<MemberView, Error> {
-    undisturbed(|| update_once(system, caller, id, body.clone(), confirmed)).await
-}
-
-async fn update_once(
-    system: &System,
-    caller: &Caller,
-    id: MemberId,
-    body: MemberBody,
-    confirmed: Option<Digest>,
-) -> Result<MemberView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    let bypassed = Approved::of_any(&tx, caller.organization, system.now()).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let before = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
     if erasures::is_erased(&tx, id).await? {
@@ -123,7 +110,7 @@ async fn update_once(
     } else if after.active && !before.active {
         scim::removals::reactivated(&tx, id).await?;
     }
-    bypassed.end_lost(&tx, system, caller.actor()).await?;
+    ending::end_lost_sessions(&tx, system, caller.organization, caller.actor()).await?;
     let joined = members::joined(&tx, caller.organization).await?;
     let view = views::member(&after, &roster, joined.get(&id).copied().unwrap_or_default());
     tx.commit().await?;

@@ -33,11 +33,13 @@ mod gates;
 pub(crate) mod grants;
 pub(crate) mod impact;
 pub mod members;
+pub mod message_settings;
 mod naming;
 pub mod org_roles;
 pub mod organization;
 pub mod projects;
 pub mod teams;
+mod uncovering;
 mod views;
 
 use crate::store::Tx;

@@ -4,10 +4,9 @@
 //! to start a break-glass session loses the one that they hold.
 
 use super::{impact, reading, views};
-use crate::break_glass::ending::Approved;
-use crate::requests::superseding::undisturbed;
+use crate::break_glass::ending;
 use crate::store::idempotency::{Idempotency, once, recall, remember};
-use crate::store::{events, facts, organizations, teams};
+use crate::store::{events, facts, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::OrgRoleId;
@@ -59,9 +58,8 @@ async fn create_once(
     body: OrgRoleBody,
     key: Option<&Idempotency>,
 ) -> Result<OrgRoleView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
         let role = roster.role(OrgRoleId(id)).ok_or(Error::NotFound(t!(errors.org_role)))?;
@@ -94,20 +92,8 @@ pub async fn update(
     body: OrgRoleBody,
     confirmed: Option<Digest>,
 ) -> Result<OrgRoleView, Error> {
-    undisturbed(|| update_once(system, caller, id, body.clone(), confirmed)).await
-}
-
-async fn update_once(
-    system: &System,
-    caller: &Caller,
-    id: OrgRoleId,
-    body: OrgRoleBody,
-    confirmed: Option<Digest>,
-) -> Result<OrgRoleView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
-    let bypassed = Approved::of_any(&tx, caller.organization, system.now()).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let before = roster.role(id).ok_or(Error::NotFound(t!(errors.org_role)))?;
     let after = checked(id, before.built_in, body, &roster)?;
@@ -137,7 +123,7 @@ async fn update_once(
         let happening = Happening::OrgRoleChanged { change: changes.join("; ") };
         events::tell(&tx, system, caller, t!(subjects.org_role, name = after.name), happening).await?;
     }
-    bypassed.end_lost(&tx, system, caller.actor()).await?;
+    ending::end_lost_sessions(&tx, system, caller.organization, caller.actor()).await?;
     tx.commit().await?;
     Ok(views::role(&after, &roster))
 }
@@ -147,9 +133,8 @@ async fn update_once(
 /// # Errors
 /// [`Error::NotFound`], a missing permission, [`Error::Conflict`] for a built-in or held one.
 pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let role = roster.role(id).ok_or(Error::NotFound(t!(errors.org_role)))?;
     if role.built_in {

@@ -4,7 +4,7 @@ use super::naming::Naming;
 use super::{former, reading, views};
 use crate::store::events::About;
 use crate::store::idempotency::{Idempotency, once, recall, remember};
-use crate::store::{events, facts, organizations, resources};
+use crate::store::{events, facts, resources};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::ProjectId;
@@ -54,9 +54,8 @@ async fn create_once(
     body: ProjectBody,
     key: Option<&Idempotency>,
 ) -> Result<ProjectView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
         let project = directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
@@ -80,9 +79,8 @@ async fn create_once(
 /// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ProjectBody`], a missing permission, [`Error::Conflict`] where
 /// a new name would lead out of a guarded policy.
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     let before = directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;
     let (after, aliases) = checked(id, &body, &directory)?;

@@ -3,7 +3,7 @@
 use super::{impact, reading, views};
 use crate::accounts::providers::Managed;
 use crate::store::idempotency::{Idempotency, once, recall, remember};
-use crate::store::{Tx, events, facts, members, organizations, teams};
+use crate::store::{Tx, events, facts, members, teams};
 use crate::{Caller, Error, System, input};
 use governance::event::Happening;
 use governance::ids::{MemberId, TeamId};
@@ -101,9 +101,8 @@ async fn create_once(
     body: TeamBody,
     key: Option<&Idempotency>,
 ) -> Result<TeamView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
         let team = roster.team(TeamId(id)).ok_or(Error::NotFound(t!(errors.team)))?;
@@ -179,9 +178,8 @@ pub async fn update(
     body: TeamBody,
     confirmed: Option<Digest>,
 ) -> Result<TeamView, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let before = roster.team(id).ok_or(Error::NotFound(t!(errors.team)))?;
     let (after, wanted) = checked(id, body, &roster)?;
@@ -216,9 +214,8 @@ pub async fn update(
 /// # Errors
 /// [`Error::NotFound`], a missing permission, [`Error::Unconfirmed`].
 pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Option<Digest>) -> Result<(), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let team = roster.team(id).ok_or(Error::NotFound(t!(errors.team)))?;
     let emptied = with(id, &BTreeSet::new(), &roster);

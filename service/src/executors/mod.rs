@@ -21,16 +21,15 @@ pub use secret::rotate;
 pub(crate) use views::execution_view;
 
 use crate::store::executors::Executor;
-use crate::store::{Tx, facts, organizations};
+use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::wire::executors::ExecutorView;
 use governance::{Directory, Permission};
 
 /// A transaction that changes the executors of an organization.
 async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
     Ok((tx, directory))
 }

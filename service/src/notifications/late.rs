@@ -35,11 +35,11 @@ pub async fn run(system: &System) -> Result<usize, Error> {
 async fn notify(system: &System, about: About) -> Result<(), Error> {
     loop {
         let tx = system.store.write().await?;
+        let roster = facts::load_for_change(&tx, about.organization).await?.roster;
         let request = requests::load(&tx, about.organization, about.request, system.now()).await?.request;
         let Some(late) = of_request(&tx, about.request).await? else { return Ok(()) };
         // It can wait again by now.
         let late = Late { ended: late.ended && request.state.name() != StateName::Pending, ..late };
-        let roster = facts::load_for_change(&tx, about.organization).await?.roster;
         let on = blocking(move || request.waits_for(&roster)).await?;
         let all = write_some(&tx, about, &late, on, MEMBERS).await?;
         tx.commit().await?;

@@ -1,7 +1,7 @@
 //! Having read one's notifications.
 
 use super::own;
-use crate::store::{Tx, notifications as store, organizations};
+use crate::store::{Tx, notifications as store};
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::notifications::{ReadBody, Unread};
@@ -53,8 +53,6 @@ pub async fn open_request(system: &System, caller: &Caller, request: RequestId) 
 /// A transaction that changes the caller's notifications. It takes its turn with what writes requests,
 /// so that two that touch the same rows do not wait for each other.
 pub(super) async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
-    organizations::lock(&tx, caller.organization).await?;
+    let tx = system.store.write_as(caller).await?;
     Ok(tx)
 }

@@ -62,8 +62,8 @@ async fn warn(system: &System, organization: Kept) -> Result<usize, Error> {
 async fn warn_of(system: &System, organization: OrganizationId, id: RequestId) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
-    let request = requests::load(&tx, organization, id, now).await?.request;
     let facts = facts::load_for_change(&tx, organization).await?;
+    let request = requests::load(&tx, organization, id, now).await?.request;
     let to = blocking(move || expiring(&request, &facts.settings, &facts.roster, now)).await?;
     let Some(to) = to else { return Ok(false) };
     if !store::warned(&tx, id, now).await? {
@@ -131,11 +131,11 @@ async fn sweep(system: &System, organization: OrganizationId) -> Result<usize, E
 async fn settle(system: &System, organization: OrganizationId, id: RequestId) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
+    let roster = facts::load_for_change(&tx, organization).await?.roster;
     let request = requests::load(&tx, organization, id, now).await?.request;
     if request.state.name() != StateName::Pending {
         return Ok(false);
     }
-    let roster = facts::load_for_change(&tx, organization).await?.roster;
     let on = blocking(move || request.waits_for(&roster)).await?;
     let waiting = Waiting { on, event: 0, again: false };
     let by = By { event: None, at: now };

@@ -8,12 +8,13 @@ use super::ChangeReason;
 use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in};
 use crate::store::idempotency::{recall, remember};
-use crate::store::{Tx, actions, events, facts, organizations, policies};
+use crate::store::{Tx, actions, events, facts, policies};
 use crate::{Caller, Error, Idempotency, System};
 use governance::changes::{Applied, Obstacle, Step};
 use governance::event::{Actor, Event};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
 use governance::impact::{Reader, lockout};
+use governance::payload::BoundInputs;
 use governance::payload::{Digest, Payload};
 use governance::policy::{Binding, Change, ChangeSet};
 use governance::resources::Target;
@@ -37,9 +38,8 @@ pub(crate) async fn change(
     key: Option<(&Idempotency, Uuid)>,
     prepare: impl FnOnce(&Facts) -> Result<ChangeSet, Error>,
 ) -> Result<Option<Gated>, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     if recall(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
         // It committed while this call waited for the lock; `once` lets the verb recall it.
         return Err(Error::Conflict(t!(errors.key_was_faster).to_owned()));
@@ -116,6 +116,7 @@ fn policy_update(
         touches: if touches.len() == 1 { BTreeSet::new() } else { touches },
         reason,
         payload: Some(Payload::Json { json: json.into(), before: before.map(Into::into) }),
+        bound: BoundInputs::default(),
         resubmission_of: None,
         triggered_by: None,
     })

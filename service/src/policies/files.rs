@@ -53,7 +53,7 @@ pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result
     let stored = policies::list(&tx, caller.organization, false).await?;
     drop(tx);
     let (planning, file, now) = (facts.clone(), file.clone(), system.now());
-    let faults = faults(&file);
+    let faults = schema_faults(system, &file).await?;
     let planned = system.analyses().run(move || file.plan(&planning, now)).await?;
     let mut plan = schema::with_faults(planned, faults)?;
     let current = |name: &str| {
@@ -67,10 +67,12 @@ pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result
     Ok(plan)
 }
 
-/// What is wrong with the payload schemas of a file.
-fn faults(file: &PolicyFile) -> FieldErrors {
-    let bodies = file.actions.iter().flatten().enumerate();
-    schema::faults(bodies.map(|(number, body)| (format!("actions[{number}].payloadSchema"), body)))
+async fn schema_faults(system: &System, file: &PolicyFile) -> Result<FieldErrors, Error> {
+    let mut faults = FieldErrors::default();
+    for (index, action) in file.actions.iter().flatten().enumerate() {
+        faults.0.extend(system.schemas().check_schema(&format!("actions[{index}].payloadSchema"), action).await?.0);
+    }
+    Ok(faults)
 }
 
 /// Makes policies, bindings and own actions equal to a file, all of them at once or nothing. Where that touches
@@ -108,11 +110,12 @@ async fn apply_once(
         };
     }
     drop(read);
+    let faults = schema_faults(system, file).await?;
     let made: Uuid = system.new_id();
     let why = ChangeReason::new(&options.reason, options.confirmed);
     let gated = change(system, caller, why, key.map(|key| (key, made)), |facts| {
         expected(options.base, facts)?;
-        let set = schema::with_faults(file.changes(facts, || system.new_id()), faults(file))?;
+        let set = schema::with_faults(file.changes(facts, || system.new_id()), faults)?;
         if !options.prune {
             archives_nothing(&set, facts)?;
         }

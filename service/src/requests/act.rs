@@ -40,8 +40,8 @@ async fn act_once(
     key: Option<&Idempotency>,
     decide: impl FnOnce(Request, &Facts) -> Result<Outcome, Error>,
 ) -> Result<RequestView, Error> {
-    let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_for(&tx, caller, id, system.now()).await?;
+    let tx = system.store.write_as(caller).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
     if recall(&tx, caller, key).await?.is_some() {
         let context = ViewContext::read(&tx, system, caller, &loaded.request, loaded.attached).await?;
         drop(tx);

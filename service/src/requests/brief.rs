@@ -1,7 +1,7 @@
 //! A request as mail and chat tell of it.
 
 use crate::blocking::blocking;
-use crate::store::{Tx, payloads, requests, tokens};
+use crate::store::{Tx, message_settings, payloads, requests, tokens};
 use crate::{Error, System};
 use governance::Facts;
 use governance::ids::OrganizationId;
@@ -30,8 +30,10 @@ pub(crate) async fn brief(
     let (base_url, now) = (system.base_url().to_owned(), system.now());
     let payload = if PayloadBrief::needed_for(request.action) {
         requests::payload(tx, request.id).await?
-    } else {
+    } else if message_settings::read(tx, organization).await?.show_changes {
         payloads::small(tx, request.id, COMPARED).await?
+    } else {
+        None
     };
     if payload.is_none() {
         return Ok(Brief::of(&request, None, token, facts, &base_url, now));

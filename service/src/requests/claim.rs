@@ -38,8 +38,8 @@ async fn claim_once(
     allow_older: bool,
     key: Option<&Idempotency>,
 ) -> Result<ClaimView, Error> {
-    let tx = system.store.write().await?;
-    let (loaded, facts) = requests::load_for(&tx, caller, id, system.now()).await?;
+    let tx = system.store.write_as(caller).await?;
+    let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
     if let Some(claimed) = recall(&tx, caller, key).await? {
         return Ok(ClaimView { claim_id: ClaimId(claimed) });
     }

@@ -5,6 +5,7 @@ use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::request::{STALE_AFTER, StateName};
 use governance::{Roster, Timestamp};
+use uuid::Uuid;
 
 /// How many requests wait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -42,16 +43,13 @@ pub async fn counts(system: &System, caller: &Caller) -> Result<Counts, Error> {
     .await
 }
 
-/// How many requests need the caller's approval now.
-///
-/// # Errors
-/// Only internal ones.
-pub(crate) async fn waiting_for(tx: &Tx, caller: &Caller, now: Timestamp) -> Result<u64, Error> {
+/// The ids of the requests that need a member's approval now.
+pub(crate) async fn waiting_for(tx: &Tx, caller: &Caller, now: Timestamp) -> Result<Vec<Uuid>, Error> {
     let roster = facts::roster(tx, caller.organization).await?;
-    look(tx, caller.organization, |all| waiting(all, caller, &roster, now)).await
+    look(tx, caller.organization, |all| all.needing(caller.member, &roster, now)).await
 }
 
-/// The same among these. Tokens never review.
+/// Tokens never review.
 fn waiting(all: &All, caller: &Caller, roster: &Roster, now: Timestamp) -> u64 {
     if caller.token.is_some() {
         return 0;

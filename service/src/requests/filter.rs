@@ -138,17 +138,15 @@ fn searched(text: &str, roster: &Roster, actions: &Actions) -> Option<Text> {
     if part.contains('\0') || part.chars().count() > TEXT_MOST {
         return None;
     }
-    let key = names::search_key(part);
-    let holds = |whole: &str| names::search_key(whole).contains(&key);
+    let text = Text { part: part.to_owned(), number: part.trim_start_matches('#').parse().ok(), ..Text::default() };
+    let words = text.words();
+    let matching =
+        |names: &str| Some(names::search_key(names)).filter(|key| words.iter().any(|word| key.contains(word)));
     let people = roster.members().map(|member| (member.id, member.name.as_str()));
     let accounts = roster.service_accounts().map(|account| (account.id, account.name.as_str()));
-    Some(Text {
-        part: part.to_owned(),
-        number: part.trim_start_matches('#').parse().ok(),
-        actions: (actions.with_archived())
-            .filter(|definition| holds(definition.action.key()) || holds(&definition.name))
-            .map(|definition| definition.action)
-            .collect(),
-        requesters: people.chain(accounts).filter(|(_, name)| holds(name)).map(|(id, _)| id).collect(),
-    })
+    let actions = actions.with_archived().filter_map(|definition| {
+        Some((definition.action, matching(&format!("{} {} {}", definition.action, definition.name, definition.verb))?))
+    });
+    let requesters = people.chain(accounts).filter_map(|(id, name)| Some((id, matching(name)?)));
+    Some(Text { actions: actions.collect(), requesters: requesters.collect(), ..text })
 }

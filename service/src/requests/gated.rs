@@ -3,10 +3,10 @@
 
 use super::execute::RequestAndFacts;
 use super::open::{NewRequest, open_in};
-use super::superseding::undisturbed;
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::ids::{EnvironmentId, ProjectId};
+use governance::payload::BoundInputs;
 use governance::resources::Target;
 use governance::wire::policies::Gated;
 use governance::wire::requests::check_text;
@@ -104,20 +104,10 @@ async fn gated(
     caller: &Caller,
     action: Action,
     reason: &str,
-    aim: impl Fn(&Facts) -> Result<Target, Error>,
+    aim: impl FnOnce(&Facts) -> Result<Target, Error>,
 ) -> Result<Gated, Error> {
     let reason = check_text("reason", reason)?;
-    undisturbed(|| gated_once(system, caller, action, &reason, &aim)).await
-}
-
-async fn gated_once(
-    system: &System,
-    caller: &Caller,
-    action: Action,
-    reason: &str,
-    aim: impl Fn(&Facts) -> Result<Target, Error>,
-) -> Result<Gated, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
     let facts = facts::hold_for_change(&tx, caller.organization).await?;
     let target = aim(&facts)?;
@@ -127,8 +117,9 @@ async fn gated_once(
         action,
         target,
         touches,
-        reason: reason.to_owned(),
+        reason,
         payload: None,
+        bound: BoundInputs::default(),
         resubmission_of: None,
         triggered_by: None,
     };

@@ -68,7 +68,7 @@ async fn list_as(
 }
 
 /// One page of the requests that fit, as they are stored.
-pub(super) async fn find(
+pub(crate) async fn find(
     tx: &Tx,
     caller: &Caller,
     filter: &Filter,

@@ -17,8 +17,7 @@ use governance::{Executor, StateName};
 /// [`Error::Conflict`] where it is not approved, in no executor's hands, or on its way already; a missing permission.
 pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;
-    let tx = system.store.write().await?;
-    tx.permissions(caller).await?;
+    let tx = system.store.write_as(caller).await?;
     let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
     loaded.request.acts_for(caller.member, &facts)?;
     let found = executions::of_request(&tx, id).await?;

@@ -20,7 +20,7 @@ pub use tokens::{issue, trust};
 
 use crate::store::service_accounts::Account;
 use crate::store::tokens::Token;
-use crate::store::{Tx, facts, organizations};
+use crate::store::{Tx, facts};
 use crate::{Caller, Error, System, input};
 use governance::ids::MemberId;
 use governance::people::Roster;
@@ -32,9 +32,8 @@ use std::collections::BTreeSet;
 
 /// A transaction that changes service accounts.
 async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Roster), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     authorize(&tx, caller).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     Ok((tx, roster))
 }

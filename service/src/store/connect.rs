@@ -1,5 +1,6 @@
 //! Connecting.
 
+use super::cancellation::run_to_completion;
 use super::facts::FactsCache;
 use super::turns::{Earlier, Turns};
 use super::tx::Purpose;
@@ -22,7 +23,7 @@ use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
 pub struct Store {
     pub(super) database: DatabaseConnection,
     /// SQLite has one writer at a time. Queueing here is fair, where its own lock is not.
-    turns: Turns,
+    pub(super) turns: Turns,
     pub(super) changes: Changes,
     /// Whether what is told is mailed, too.
     pub(super) mails: bool,
@@ -35,7 +36,7 @@ pub struct Store {
     pub(super) page: Option<Page>,
     /// Places for pages that keep their connection.
     places: Arc<Semaphore>,
-    in_memory: bool,
+    pub(super) in_memory: bool,
     statements: Arc<AtomicU64>,
 }
 
@@ -61,6 +62,8 @@ impl Store {
                 .busy_timeout(Duration::from_secs(15))
                 .pragma("journal_mode", "WAL")
                 .pragma("synchronous", "FULL")
+                // Overwrites deleted content, such as payloads that retention removes.
+                .pragma("secure_delete", "ON")
                 // Otherwise each writer's savepoint goes to a temporary file.
                 .pragma("temp_store", "MEMORY")
                 // In KiB. Each connection has a cache of its own, and drops it whenever another one writes.
@@ -106,7 +109,8 @@ impl Store {
         Self { mails: true, ..self }
     }
 
-    /// A transaction that may write.
+    /// Begins a write that has no [`Caller`](crate::Caller): for workers, accounts and the server's commands. Others use
+    /// [`Store::write_as`].
     ///
     /// # Errors
     /// The database cannot be reached, or is locked for too long.
@@ -183,8 +187,11 @@ impl Store {
         Self { page: (!self.in_memory).then(Arc::default), ..self.clone() }
     }
 
+    /// The driver notes a transaction only once `BEGIN` is answered. If it were cancelled before that, the connection would
+    /// return to the pool inside a transaction that no one rolls back.
     async fn begin(&self, options: TransactionOptions) -> Result<DatabaseTransaction, DbErr> {
-        outage::again_if_broken(|| self.database.begin_with_options(options)).await
+        let database = self.database.clone();
+        run_to_completion(async move { outage::again_if_broken(|| database.begin_with_options(options)).await }).await
     }
 
     /// Writes a copy of a SQLite database to `path`, consistent while others write.
@@ -237,7 +244,7 @@ impl Store {
         Ok(self.database.close().await?)
     }
 
-    fn is_sqlite(&self) -> bool {
+    pub(super) fn is_sqlite(&self) -> bool {
         self.database.get_database_backend() == DatabaseBackend::Sqlite
     }
 }

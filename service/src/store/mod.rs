@@ -2,17 +2,17 @@
 //!
 //! A verb works in one [`Tx`]. Dropping it undoes everything; [`Tx::commit`] keeps it. On SQLite a
 //! writing transaction takes the write lock at its start (`BEGIN IMMEDIATE`), and writers of this
-//! process take turns and share a commit (`turns.rs`); on PostgreSQL rows are locked as they are loaded for change,
-//! always the thing itself before its organization, so that writers never wait in a circle. To change what
-//! [`facts`] keeps locks the organization, too. What an opening supersedes is known only after that, so it waits for
-//! nobody there and gives way ([`superseding::older`]).
+//! process take turns and share a commit (`turns.rs`); on PostgreSQL a writer locks its organization first, and other rows
+//! only after that, so that writers don't deadlock. A write for a caller begins with [`Store::write_as`], which takes that lock.
 
 pub mod account_links;
 pub mod account_mails;
 pub mod actions;
 pub mod alerts;
 pub mod audit;
+pub mod bound_inputs;
 pub mod break_glass;
+mod cancellation;
 mod changes;
 mod connect;
 pub mod copy;
@@ -39,6 +39,7 @@ pub mod log;
 pub mod logins;
 pub mod mails;
 pub mod members;
+pub mod message_settings;
 pub mod notifications;
 pub mod organizations;
 mod outage;
@@ -55,6 +56,7 @@ pub mod requests;
 pub mod resources;
 pub mod retention;
 pub mod scim;
+mod scrub;
 pub mod search;
 pub mod service_accounts;
 pub mod sessions;
@@ -68,6 +70,7 @@ pub mod tokens;
 mod turns;
 mod tx;
 pub mod unfinished;
+pub(crate) mod watch;
 pub mod webhooks;
 pub mod wrong_codes;
 

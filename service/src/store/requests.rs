@@ -7,7 +7,7 @@ use super::prepared::{Prepared, parameter};
 use super::related::{self, Attached, Related};
 use super::search::{found_by, probe, reviewed, risk_rank};
 use super::{Tx, actions, events, executions, facts, json, reminders, superseding};
-use crate::{Caller, Error};
+use crate::Error;
 use governance::action::Definition;
 use governance::event::{EventKind, Happening};
 use governance::ids::{
@@ -33,8 +33,8 @@ pub struct LoadedRequest {
     acting: Acting,
 }
 
-/// Loads a request as of now, locked against change by others until the transaction ends: nor can one
-/// be opened meanwhile that supersedes it. Whether a newer one has run is left out ([`load_with_facts`]).
+/// Loads a request as of now, for a change. The organization must be locked. Whether a newer request has run is left out
+/// ([`load_with_facts`]).
 ///
 /// # Errors
 /// [`governance::Refusal::RequestNotFound`] also for another organization's.
@@ -49,7 +49,7 @@ pub async fn load(
     of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
 }
 
-/// Loads a request as [`load`] does, and then the facts, so that it can be decided about.
+/// Locks the organization, and loads the facts and a request for a decision.
 ///
 /// # Errors
 /// As [`load`].
@@ -59,29 +59,10 @@ pub async fn load_with_facts(
     id: RequestId,
     now: Timestamp,
 ) -> Result<(LoadedRequest, Facts), Error> {
-    let mut loaded = load(tx, organization, id, now).await?;
     let facts = facts::hold_for_change(tx, organization).await?;
-    // Not before: a newer request can be claimed until the organization is locked.
+    let mut loaded = load(tx, organization, id, now).await?;
     loaded.request.ran_since = superseding::ran_since(tx, organization, &loaded.request).await?;
     Ok((loaded, facts))
-}
-
-/// The same for a caller, who must still be able to act.
-///
-/// # Errors
-/// As [`Tx::permissions`], then as [`load`].
-pub async fn load_for(
-    tx: &Tx,
-    caller: &Caller,
-    id: RequestId,
-    now: Timestamp,
-) -> Result<(LoadedRequest, Facts), Error> {
-    let loaded = load_with_facts(tx, caller.organization, id, now).await;
-    // Afterwards, so that the facts are read once.
-    if matches!(loaded, Ok(_) | Err(Error::Refused(_))) {
-        tx.permissions(caller).await?;
-    }
-    loaded
 }
 
 /// Reads a request as of now.
@@ -211,6 +192,8 @@ fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> 
         id: RequestId(row.id),
         number: u64::try_from(row.number).map_err(Error::internal)?,
         action,
+        // Only requests that replace older ones need it, and those have an aim. It ends with the cluster, or with a dash.
+        names_host: row.cluster_id.is_some() && row.aim.is_some_and(|aim| aim.ends_with('-')),
         definition: definition.into(),
         target: Target {
             project: row.project_id.map(ProjectId),

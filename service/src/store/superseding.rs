@@ -9,22 +9,12 @@ use crate::Error;
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use governance::{Superseding, Timestamp};
-use sea_orm::sea_query::{Expr, JoinType, LockBehavior, LockType, Query, SelectStatement, SubQueryStatement};
-use sea_orm::{
-    ColumnTrait, EntityTrait, ExprTrait, Order, PaginatorTrait, QueryFilter, QueryOrder, QueryResult, QuerySelect,
-    Select,
-};
+use sea_orm::sea_query::{Expr, JoinType, Query, SelectStatement, SubQueryStatement};
+use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, Order, QueryFilter, QueryOrder, QueryResult, QuerySelect, Select};
 use uuid::Uuid;
 
-/// The pending requests that ask for the same as a new one, by number, locked against change: all of them, or the newest
-/// alone.
-///
-/// A request is locked before its organization everywhere else, but which ones these are is known only
-/// while the organization is locked, since nobody else can open one then. So nobody is waited for here.
-///
-/// # Errors
-/// [`Error::Busy`] where somebody acts on one of them at this moment: all is to be given back, for
-/// them to come to an end, and begun anew.
+/// Loads the pending requests that ask for the same as a new one, by number: all of them, or only the newest. The organization
+/// must be locked.
 pub async fn older(
     tx: &Tx,
     organization: OrganizationId,
@@ -35,31 +25,15 @@ pub async fn older(
     let Some(aim) = new.aim() else { return Ok(Vec::new()) };
     let number = i64::try_from(new.number).map_err(Error::internal)?;
     let waiting = select_older(organization, aim, number, now);
-    let (waiting, all) = match which {
-        // The others were told of one before, which is in its turn superseded now. There can be thousands.
-        Superseding::Mark => {
-            let newest = waiting.clone().select_only().column(requests::Column::Id);
-            let newest: Option<Uuid> =
-                newest.order_by_desc(requests::Column::Number).limit(1).into_tuple().one(&**tx).await?;
-            let Some(newest) = newest else { return Ok(Vec::new()) };
-            (waiting.filter(requests::Column::Id.eq(newest)), 1)
-        }
-        Superseding::Cancel => {
-            let all = waiting.clone().count(&**tx).await?;
-            (waiting, all)
-        }
+    let rows = match which {
+        // The others were already marked as superseded, and there can be thousands.
+        Superseding::Mark => waiting.order_by_desc(requests::Column::Number).limit(1),
+        Superseding::Cancel => waiting.order_by_asc(requests::Column::Number),
     };
-    let free = waiting
-        .order_by_asc(requests::Column::Number)
-        .lock_with_behavior(LockType::NoKeyUpdate, LockBehavior::SkipLocked)
-        .all(&**tx)
-        .await?;
-    if (free.len() as u64) < all {
-        return Err(Error::Busy);
-    }
+    let rows = rows.all(&**tx).await?;
     // One statement for each is little beside what is then written for it.
-    let mut loaded = Vec::with_capacity(free.len());
-    for row in free {
+    let mut loaded = Vec::with_capacity(rows.len());
+    for row in rows {
         loaded.push(of_row(tx, row, now).await?);
     }
     Ok(loaded)

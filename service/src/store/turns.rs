@@ -123,6 +123,11 @@ impl Turns {
         };
         Ok((transaction, Turn { turns: self.clone(), changes: changes.clone(), shared: Some(shared) }))
     }
+
+    /// Commits what earlier writers wrote, and keeps later ones waiting until the guard is dropped. Don't cancel it.
+    pub(super) async fn pause(&self, changes: &Changes) -> impl Send + use<> {
+        commit(self.0.clone().lock_owned().await, changes.clone()).await
+    }
 }
 
 /// Sets a writer's savepoint in the shared transaction. In a task of its own: cancelled halfway, it would leave none.

@@ -1,7 +1,8 @@
 //! A transaction, and the check of permissions that every verb makes in it.
 
+use super::cancellation::run_to_completion;
 use super::connect::Page;
-use super::facts::{FactsCache, Snapshot, snapshot};
+use super::facts::{FactsCache, Snapshot, snapshot, snapshot_for_change};
 use super::turns::Turn;
 use super::{Changes, Statements, Store, texts, unfinished};
 use crate::{Caller, Error};
@@ -9,7 +10,7 @@ use governance::Permission;
 use governance::ids::OrganizationId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Instant;
 use uuid::Uuid;
 
@@ -35,6 +36,8 @@ struct Inner {
     sees_one_state: bool,
     /// What it saw of organizations, where it changes nothing.
     snapshots: Mutex<BTreeMap<Uuid, Snapshot>>,
+    /// The caller's organization as it was when [`Store::write_as`] locked it.
+    locked: OnceLock<Snapshot>,
     reads: bool,
     /// The page that writes in it, if one does.
     page: Option<Page>,
@@ -66,6 +69,7 @@ impl Tx {
             unfinished: store.unfinished.clone(),
             texts: store.texts.clone(),
             snapshots: Mutex::default(),
+            locked: OnceLock::new(),
             reads,
             // A page holds what it reads in, which must not hold the page in turn.
             page: store.page.clone().filter(|_| !reads),
@@ -126,6 +130,11 @@ impl Tx {
         snapshots.insert(snapshot.row.id, snapshot.clone());
     }
 
+    /// Returns the organization as it was when [`Store::write_as`] locked it.
+    pub(super) fn locked_snapshot(&self, organization: OrganizationId) -> Option<&Snapshot> {
+        self.0.locked.get().filter(|snapshot| snapshot.row.id == organization.0)
+    }
+
     /// Forgets what it saw: it begins to change that.
     pub(crate) fn release_snapshots(&self) {
         self.0.snapshots.lock().unwrap_or_else(PoisonError::into_inner).clear();
@@ -164,8 +173,11 @@ impl Tx {
             turn.end(changed).await?;
         } else {
             let transaction = Arc::into_inner(transaction).ok_or_else(|| Error::internal("a transaction is in use"))?;
-            transaction.commit().await?;
-            changed.into_iter().for_each(|organization| changes.committed(organization));
+            run_to_completion(async move {
+                let committed = transaction.commit().await;
+                committed.map(|()| changed.into_iter().for_each(|organization| changes.committed(organization)))
+            })
+            .await?;
         }
         if let Some(page) = page {
             // Another part of it may have read meanwhile. What the page reads from now on, it reads after this.
@@ -185,22 +197,40 @@ impl Tx {
         if self.permissions(caller).await?.contains(&needed) { Ok(()) } else { Err(Error::Forbidden(needed)) }
     }
 
-    /// What the caller may do now.
+    /// Returns the caller's permissions. In a transaction that writes, they are those from when the organization was locked.
     ///
     /// # Errors
     /// [`Error::Unauthenticated`] where the caller is no active member or service account any more, or the token in use
-    /// was revoked.
+    /// was revoked. An internal error in a write that didn't begin with [`Store::write_as`].
     pub async fn permissions(&self, caller: &Caller) -> Result<BTreeSet<Permission>, Error> {
-        let Snapshot { facts, .. } = match snapshot(self, caller.organization).await {
-            Err(Error::NotFound(_)) => return Err(Error::Unauthenticated),
-            snapshot => snapshot?,
+        let Snapshot { facts, .. } = if self.reads() {
+            snapshot(self, caller.organization).await.map_err(unauthenticated_if_missing)?
+        } else {
+            let locked = self.locked_snapshot(caller.organization);
+            locked.cloned().ok_or_else(|| Error::internal("a write for a caller must begin with Store::write_as"))?
         };
-        let revoked = caller.token.as_ref().is_some_and(|token| !facts.tokens.contains(&token.id));
-        if revoked || !facts.roster.can_act(caller.member) {
-            return Err(Error::Unauthenticated);
-        }
+        facts.authenticate(caller)?;
         Ok(facts.roster.permissions(caller.member))
     }
+}
+
+impl Store {
+    /// Begins a write for a caller: locks their organization, then checks that they can still act. A revocation needs the same
+    /// lock, so it's either seen here or comes after the commit. No other write can authorize a caller.
+    ///
+    /// # Errors
+    /// As [`Store::write`]; [`Error::Unauthenticated`].
+    pub async fn write_as(&self, caller: &Caller) -> Result<Tx, Error> {
+        let tx = self.write().await?;
+        let snapshot = snapshot_for_change(&tx, caller.organization).await.map_err(unauthenticated_if_missing)?;
+        snapshot.facts.authenticate(caller)?;
+        tx.0.locked.get_or_init(|| snapshot);
+        Ok(tx)
+    }
+}
+
+fn unauthenticated_if_missing(error: Error) -> Error {
+    if matches!(error, Error::NotFound(_)) { Error::Unauthenticated } else { error }
 }
 
 impl Deref for Tx {

@@ -30,7 +30,7 @@ async fn issue_once(
     body: &TokenBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::TokensManage).await?;
     if let Some(id) = recall(&tx, caller, key).await? {
         let says = t!(tokens.already_created, id);

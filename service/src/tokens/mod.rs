@@ -42,7 +42,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Er
 /// # Errors
 /// A missing permission, [`Error::NotFound`].
 pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(), Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::TokensManage).await?;
     let token = tokens::lock(&tx, caller.organization, id).await?;
     if token.revoked_at.is_some() {

@@ -41,7 +41,7 @@ async fn rotate_once(
     body: &RotateTokenBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::TokensManage).await?;
     let mut token = tokens::lock(&tx, caller.organization, id).await?;
     if recall(&tx, caller, key).await?.is_some() {

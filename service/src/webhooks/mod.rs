@@ -25,7 +25,7 @@ pub use secret::rotate;
 pub use test::test;
 
 use crate::store::webhooks::Webhook;
-use crate::store::{Tx, organizations, webhooks};
+use crate::store::{Tx, webhooks};
 use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
 use governance::{FieldErrors, Permission};
@@ -37,9 +37,8 @@ pub const MOST: usize = 50;
 
 /// A transaction that changes the webhooks of an organization.
 async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     Ok(tx)
 }
 

@@ -1,18 +1,20 @@
 //! What the doors take.
 
+use crate::action::Action;
+use crate::facts::Facts;
 use crate::fields::{FieldErrors, optional_text};
 use crate::ids::{ClaimId, RequestId};
 use crate::machine_text::{self, TEXT_MOST};
-use crate::payload::{Digest, ExactJson, Payload};
-use crate::request::Verdict;
+use crate::payload::{BoundInputs, Digest, ExactJson, Payload};
+use crate::request::{EmptyNames, Verdict};
 use crate::resources::{Directory, Target};
 use serde::{Deserialize, Serialize};
 
 /// `POST /requests`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = OpenBody))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct OpenBody {
+pub struct NewRequestBody {
     #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
     pub action: String,
     #[serde(default)]
@@ -27,6 +29,36 @@ pub struct OpenBody {
     pub resubmission_of: Option<RequestId>,
     /// With an API token: the member who started the job, who counts as the requester. An email address, an id, or a name at
     /// GitHub or GitLab, such as `github:octocat`. Of several, separated by commas, the first that Countersign knows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub triggered_by: Option<String>,
+    /// Files, folders and a command line that the approval covers besides the payload. They change the digest to claim with.
+    #[serde(default, skip_serializing_if = "BoundInputs::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(required = false))]
+    pub bound: BoundInputs,
+}
+
+impl NewRequestBody {
+    pub fn into_parts(self) -> (OpenBody, BoundInputs) {
+        let Self { action, target, reason, payload, resubmission_of, triggered_by, bound } = self;
+        (OpenBody { action, target, reason, payload, resubmission_of, triggered_by }, bound)
+    }
+}
+
+/// A [`NewRequestBody`] without bound inputs. It has no field for them, because programs build it field by field.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct OpenBody {
+    #[cfg_attr(feature = "openapi", schema(value_type = crate::action::Action))]
+    pub action: String,
+    #[serde(default)]
+    pub target: TargetBody,
+    #[serde(default, deserialize_with = "machine_text::reason")]
+    pub reason: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub payload: Option<PayloadBody>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resubmission_of: Option<RequestId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub triggered_by: Option<String>,
 }
@@ -45,8 +77,28 @@ pub struct TargetBody {
 }
 
 impl TargetBody {
-    /// The target that is meant, or an error for each part that does not exist. Empty texts count
-    /// as absent, as forms send them.
+    /// The target of a form, in which an empty field means that nothing was chosen.
+    pub fn from_form(project: &str, environment: &str, cluster: &str) -> Self {
+        let chosen = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
+        Self { project: chosen(project), environment: chosen(environment), cluster: chosen(cluster) }
+    }
+
+    /// Refuses an empty name, as an unset variable leaves it, if some name in its place would bring a policy or a freeze with it.
+    /// `target` is what this body [resolves](Self::resolve) to.
+    ///
+    /// # Errors
+    /// The empty fields that could have been meant.
+    pub fn check_empty_names(&self, action: Action, target: &Target, facts: &Facts) -> Result<(), FieldErrors> {
+        let is_empty = |name: &Option<String>| name.as_ref().is_some_and(|name| name.trim().is_empty());
+        let empty = EmptyNames {
+            project: is_empty(&self.project),
+            environment: is_empty(&self.environment),
+            cluster: is_empty(&self.cluster),
+        };
+        empty.check(action, target, facts)
+    }
+
+    /// The target that is meant, or an error for each part that does not exist. Empty texts count as absent.
     pub fn resolve(&self, directory: &Directory) -> Result<Target, FieldErrors> {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);

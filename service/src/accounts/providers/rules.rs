@@ -5,10 +5,9 @@
 
 use super::groups::{self, MemberSync};
 use super::{Provider, scim};
-use crate::break_glass::ending::Approved;
+use crate::break_glass::ending;
 use crate::directory::{grants, impact};
-use crate::requests::superseding::undisturbed;
-use crate::store::{events, facts, organizations, providers};
+use crate::store::{events, facts, providers};
 use crate::{Caller, Error, System, input};
 use governance::event::{Actor, Happening};
 use governance::fields::required_line;
@@ -60,21 +59,10 @@ pub async fn edit(
     confirmed: Option<Digest>,
     change: impl Fn(SignOnBody) -> SignOnBody,
 ) -> Result<SignOnView, Error> {
-    undisturbed(|| edit_once(system, caller, confirmed, &change)).await
-}
-
-async fn edit_once(
-    system: &System,
-    caller: &Caller,
-    confirmed: Option<Digest>,
-    change: &impl Fn(SignOnBody) -> SignOnBody,
-) -> Result<SignOnView, Error> {
     let organization = caller.organization;
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    let bypassed = Approved::of_any(&tx, organization, system.now()).await?;
-    organizations::lock(&tx, organization).await?;
     let roster = facts::roster(&tx, organization).await?;
     let before = providers::rules(&tx, organization).await?.present(&roster);
     let connected = scim::views(&tx, system, organization, &roster).await?;
@@ -115,7 +103,7 @@ async fn edit_once(
         let member = roster.member(*id).ok_or(Error::NotFound(t!(errors.member)))?;
         MemberSync { tx: &tx, system, organization, provider, roster: &roster }.settle(member, settled).await?;
     }
-    bypassed.end_lost(&tx, system, Actor::System).await?;
+    ending::end_lost_sessions(&tx, system, organization, Actor::System).await?;
     tx.commit().await?;
     Ok(view(system, &after, connected, &roster))
 }

@@ -9,8 +9,7 @@
 use super::groups::MemberSync;
 use super::{Provider, scim};
 use crate::accounts::{SignedIn, factors, invitations, is_verified, password};
-use crate::break_glass::ending::Approved;
-use crate::requests::superseding::undisturbed;
+use crate::break_glass::ending;
 use crate::store::logins::Login;
 use crate::store::providers::Link;
 use crate::store::scim::connections;
@@ -54,7 +53,7 @@ pub async fn sign_in(
     let provider = system.provider(&identity.issuer).ok_or(Error::NotFound(t!(errors.provider)))?;
     identity.email = identity.email.trim().to_lowercase();
     check(provider, &identity)?;
-    undisturbed(|| sign_in_once(system, provider, &identity, invitation, holder)).await
+    sign_in_checked(system, provider, &identity, invitation, holder).await
 }
 
 /// Whether the provider says enough of the person, and lets them in.
@@ -71,7 +70,7 @@ fn check(provider: &Provider, Identity { email, is_verified, .. }: &Identity) ->
     Err(Error::Conflict(t!(single_sign_on.domain_not_allowed, domain, provider = name)))
 }
 
-async fn sign_in_once(
+async fn sign_in_checked(
     system: &System,
     provider: &Provider,
     identity: &Identity,
@@ -81,20 +80,16 @@ async fn sign_in_once(
     let tx = system.store.write().await?;
     let mut concerned = BTreeSet::from_iter(providers::organizations_with_rules(&tx).await?);
     concerned.extend(connections::of_issuer(&tx, &provider.issuer).await?.iter().map(|with| with.organization));
-    let mut approved = Vec::with_capacity(concerned.len());
-    for organization in concerned {
-        approved.push((organization, Approved::of_any(&tx, organization, system.now()).await?));
-    }
     let (login, is_linked_now) = login_of(&tx, system, provider, identity, holder).await?;
     let entered = match invitation {
         Some(secret) => Some(invitations::accept_with_provider(&tx, system, secret, &login).await?),
         None => None,
     };
-    for (organization, bypassed) in approved {
+    for organization in concerned {
         organizations::lock(&tx, organization).await?;
         let roster = &facts::roster(&tx, organization).await?;
         bring_up_to_date(MemberSync { tx: &tx, system, organization, provider, roster }, identity, &login).await?;
-        bypassed.end_lost(&tx, system, Actor::System).await?;
+        ending::end_lost_sessions(&tx, system, organization, Actor::System).await?;
     }
 
     scim::confirm_address(&tx, system, identity, &login).await?;

@@ -8,7 +8,7 @@ use crate::accounts::password;
 use crate::directory::grants;
 use crate::store::account_links::{self, Link, Purpose};
 use crate::store::logins::Login;
-use crate::store::{Tx, events, facts, logins, organizations};
+use crate::store::{Tx, events, facts, logins};
 use crate::{Caller, Error, System, secret};
 use governance::Permission;
 use governance::event::{Actor, Happening};
@@ -25,9 +25,8 @@ use governance::wire::accounts::PasswordLink;
 pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<PasswordLink, Error> {
     caller.in_person(t!(errors.create_password_links))?;
     password::allowed(system)?;
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
-    organizations::lock(&tx, caller.organization).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
     let name = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?.name.clone();
     if id == caller.member {

@@ -134,10 +134,8 @@ pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Fo
     let organization = organizations::show(&tx, caller.organization).await?;
     let day = system.now().with_timezone(&facts::settings(&tx, caller.organization).await?.timezone).date_naive();
     drop(tx);
-    let tx = system.store.write().await?;
+    let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::AuditRead).await?;
-    // Nothing is appended between the last event of the export and the event that tells of it.
-    organizations::lock(&tx, caller.organization).await?;
     let through = organizations::event_sequence(&tx, caller.organization).await?;
     let exported = Happening::AuditExported {
         format: format.title().to_owned(),

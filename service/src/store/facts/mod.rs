@@ -6,7 +6,7 @@ mod snapshot;
 
 pub(in crate::store) use cache::FactsCache;
 pub use snapshot::{CachedFacts, Snapshot, read, snapshot};
-pub(in crate::store) use snapshot::{OptOuts, opt_outs};
+pub(in crate::store) use snapshot::{OptOuts, opt_outs, snapshot_for_change};
 
 use super::entities::organizations;
 use super::{Tx, json};
@@ -24,22 +24,26 @@ pub async fn load(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error>
     of(&snapshot(tx, organization).await?)
 }
 
-/// The same for a change: what is read stays as it is until the transaction ends. A thing that is
-/// changed itself is locked before this.
+/// The same for a change: what is read stays as it is until the transaction ends.
 ///
 /// # Errors
 /// As [`load`].
 pub async fn load_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
-    of(&snapshot::snapshot_for_change(tx, organization, false).await?)
+    of(&snapshot_for_change(tx, organization).await?)
 }
 
 /// The same for a change of requests alone: what follows in the transaction sees the same facts without reading them, until
-/// [`Tx::release_snapshots`].
+/// [`Tx::release_snapshots`]. Call it before the transaction writes anything.
 ///
 /// # Errors
 /// As [`load`].
 pub async fn hold_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
-    of(&snapshot::snapshot_for_change(tx, organization, true).await?)
+    let snapshot = match tx.locked_snapshot(organization) {
+        Some(snapshot) => snapshot.clone(),
+        None => snapshot_for_change(tx, organization).await?,
+    };
+    tx.hold_snapshot(&snapshot);
+    of(&snapshot)
 }
 
 fn of(Snapshot { row, facts }: &Snapshot) -> Result<Facts, Error> {

@@ -7,9 +7,9 @@
 //! A new table or column that decisions read needs its trigger, in a migration. `service/tests/facts.rs` tries every column.
 
 use super::reading;
-use crate::Error;
 use crate::store::entities::organizations as rows;
 use crate::store::{Tx, break_glass, executors, mails, members, notifications, organizations, tokens, webhooks};
+use crate::{Caller, Error};
 use governance::break_glass::Session;
 use governance::event::NotificationKind;
 use governance::ids::{MemberId, OrganizationId, TokenId, WebhookId};
@@ -41,6 +41,14 @@ pub struct CachedFacts {
     pub(in crate::store) unmailed: OptOuts,
     /// The API tokens that are not revoked.
     pub(in crate::store) tokens: BTreeSet<TokenId>,
+}
+
+impl CachedFacts {
+    /// Checks that the caller is still an active member or service account, and that their token isn't revoked.
+    pub(crate) fn authenticate(&self, caller: &Caller) -> Result<(), Error> {
+        let revoked = caller.token.as_ref().is_some_and(|token| !self.tokens.contains(&token.id));
+        if revoked || !self.roster.can_act(caller.member) { Err(Error::Unauthenticated) } else { Ok(()) }
+    }
 }
 
 /// The members who turned a kind of notification off.
@@ -118,11 +126,12 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
         let snapshot = match tx.facts_cache().get(&row) {
             Some(facts) => Snapshot { row: Arc::new(row), facts },
             None => {
-                let facts = Arc::new(renew(tx, id).await?);
-                // Others may commit a change between two statements. What was read is then of no version.
+                let facts = renew(tx, id).await;
+                // Others can commit between two statements. The result is then of no version, and can even be an error.
                 if !tx.sees_one_state() && organizations::row(tx, id).await?.facts_version != row.facts_version {
                     continue;
                 }
+                let facts = Arc::new(facts?);
                 tx.facts_cache().put(&row, facts.clone());
                 Snapshot { row: Arc::new(row), facts }
             }
@@ -132,9 +141,8 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     }
 }
 
-/// The same for a change: the organization is locked, so nobody else renews the version until the transaction ends. To
-/// `hold` it spares reading it again, where the transaction itself changes requests alone.
-pub(super) async fn snapshot_for_change(tx: &Tx, id: OrganizationId, hold: bool) -> Result<Snapshot, Error> {
+/// Locks the organization and returns its snapshot. No one else can change the facts until the transaction ends.
+pub(in crate::store) async fn snapshot_for_change(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     let row = organizations::lock(tx, id).await?;
     let facts = match tx.facts_cache().get(&row) {
         Some(facts) => facts,
@@ -144,9 +152,5 @@ pub(super) async fn snapshot_for_change(tx: &Tx, id: OrganizationId, hold: bool)
             facts
         }
     };
-    let snapshot = Snapshot { row: Arc::new(row), facts };
-    if hold {
-        tx.hold_snapshot(&snapshot);
-    }
-    Ok(snapshot)
+    Ok(Snapshot { row: Arc::new(row), facts })
 }

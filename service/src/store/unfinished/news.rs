@@ -62,7 +62,9 @@ impl News {
         for frozen in awaited {
             let is_frozen = |policy: &&Policy| i64::from(policy.version) == i64::from(frozen.1);
             let of_facts = || current.policy(frozen.0).filter(is_frozen).cloned().map(Arc::new);
-            if let Some(policy) = known.policies.get(&frozen).cloned().or_else(of_facts) {
+            // After lost events, the same id and version can stand for another policy.
+            let cached = known.policies.get(&frozen).filter(|_| goes_on).cloned();
+            if let Some(policy) = cached.or_else(of_facts) {
                 news.policies.insert(frozen, policy);
             } else {
                 missing.push(frozen);
@@ -75,7 +77,10 @@ impl News {
     pub(super) fn add_to(mut self, all: &mut All) {
         match self.changed {
             Some(changed) => all.requests.retain(|request| !changed.contains(&RequestId(request.id))),
-            None => all.requests.clear(),
+            None => {
+                all.requests.clear();
+                all.policies.clear();
+            }
         }
         self.requests.sort_unstable_by_key(|request| request.number);
         for request in self.requests {

@@ -1,0 +1,81 @@
+//! A right that is revoked while a call waits for its turn.
+
+use crate::support::world_with_cast;
+use governance::action::ActionBody;
+use governance::wire::directory::{MemberBody, ProjectBody, TeamBody, TokenBody};
+use governance::wire::privacy::Retention;
+use serde_json::json;
+use service::store::organizations;
+use service::{Error, actions, directory, policies, retention, tokens, webhooks};
+use std::time::Duration;
+use tokio::time::sleep;
+
+#[tokio::test]
+async fn a_call_that_waited_behind_a_revocation_is_refused() {
+    let (world, cast) = world_with_cast().await;
+    let system = &world.system;
+    let admin = &world.join(&cast.di, "max@example.com", &["admin"]).await;
+    let inactive = || MemberBody { active: Some(false), ..MemberBody::default() };
+    let policy = serde_json::from_value(json!({ "name": "Late", "scope": "organization" })).unwrap();
+    let hook = serde_json::from_value(json!({ "name": "Late", "url": "https://hooks.example.com/", "events": ["*"] }));
+    let token = TokenBody { name: "late".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
+    let team = TeamBody { name: "late".into(), members: Vec::new() };
+    let project = ProjectBody { slug: "late".into(), name: "Late".into(), aliases: None };
+    let action = ActionBody { key: "late.action".into(), ..ActionBody::default() };
+
+    // Both databases hand the lock on in the order in which calls asked for it.
+    let holder = system.store.write().await.unwrap();
+    organizations::lock(&holder, cast.organization).await.unwrap();
+    let release = async {
+        sleep(Duration::from_millis(1_200)).await;
+        holder.commit().await.unwrap();
+    };
+    let calls = async {
+        sleep(Duration::from_millis(600)).await;
+        tokio::join!(
+            async { directory::teams::create(system, admin, team, None).await.err() },
+            async { directory::projects::create(system, admin, project, None).await.err() },
+            async { directory::members::update(system, admin, cast.el.member, inactive(), None).await.err() },
+            async { webhooks::create(system, admin, hook.unwrap(), None).await.err() },
+            async { retention::change(system, admin, Retention { payload_months: 1 }).await.err() },
+            async { policies::create(system, admin, &policy, None).await.err() },
+            async { tokens::issue(system, admin, token, None).await.err() },
+            async { actions::create(system, admin, &action).await.err() },
+        )
+    };
+    let revocation = directory::members::update(system, &cast.di, admin.member, inactive(), None);
+    let ((), revoked, errors) = tokio::join!(release, Box::pin(revocation), Box::pin(calls));
+    revoked.unwrap();
+    for (index, error) in <[_; 8]>::from(errors).into_iter().enumerate() {
+        assert!(matches!(error, Some(Error::Unauthenticated | Error::Forbidden(_))), "call {index}: {error:?}");
+    }
+    assert!(world.told(&cast.di).await.last().unwrap().starts_with("Di deactivated"));
+}
+
+#[tokio::test]
+async fn a_write_that_has_not_locked_cannot_authorize() {
+    let (world, cast) = world_with_cast().await;
+    let store = &world.system.store;
+    assert!(store.write().await.unwrap().permissions(&cast.di).await.is_err());
+    assert!(store.write_as(&cast.di).await.unwrap().permissions(&cast.di).await.is_ok());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn revocations_succeed_while_others_save_policies() {
+    let (world, cast) = world_with_cast().await;
+    let (system, di) = (&world.system, &cast.di);
+    let save = async |client: u8| {
+        for number in 0..20 {
+            let body = json!({ "name": format!("Policy {client}-{number}"), "scope": "organization" });
+            policies::create(system, di, &serde_json::from_value(body).unwrap(), None).await.unwrap();
+        }
+    };
+    let revoke = async {
+        for _ in 0..20 {
+            let body = TokenBody { name: "ci".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
+            let token = tokens::issue(system, di, body, None).await.unwrap().token;
+            tokens::revoke(system, di, token.id.into()).await.unwrap();
+        }
+    };
+    tokio::join!(Box::pin(save(1)), Box::pin(save(2)), Box::pin(save(3)), Box::pin(revoke));
+}

@@ -15,6 +15,7 @@ const FAILURES = 3;
  * @property {boolean} more
  * @property {boolean} running
  * @property {boolean} sessions
+ * @property {boolean} needed Whether an event is about a request that needs the reader.
  * @property {Record<string, number>} counts
  *
  * @typedef {{ state?: string, news?: News }} Message

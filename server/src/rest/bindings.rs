@@ -101,7 +101,8 @@ async fn list(
 
 /// Bind a policy
 ///
-/// Needs `policies.manage`. Policies can require approval for this change. Then it takes effect once it's approved.
+/// Needs `policies.manage` and `requests.open`. Policies can require approval for this change. Then it takes effect
+/// once it's approved.
 #[utoipa::path(post, path = "/policy-bindings", tag = "Policy bindings", params(IdempotencyHeader), responses(
     (status = 201, description = "The binding", body = BindingView),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -135,7 +136,8 @@ async fn show(
 
 /// Change the mode of a binding
 ///
-/// Needs `policies.manage`. Policies can require approval for this change. Then it takes effect once it's approved.
+/// Needs `policies.manage` and `requests.open`. Policies can require approval for this change. Then it takes effect
+/// once it's approved.
 #[utoipa::path(patch, path = "/policy-bindings/{id}", tag = "Policy bindings", responses(
     (status = 200, description = "The changed binding", body = BindingView),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -154,7 +156,8 @@ async fn set_mode(
 
 /// Unbind a policy
 ///
-/// Needs `policies.manage`. Policies can require approval for this change. Then it takes effect once it's approved.
+/// Needs `policies.manage` and `requests.open`. Policies can require approval for this change. Then it takes effect
+/// once it's approved.
 #[utoipa::path(delete, path = "/policy-bindings/{id}", tag = "Policy bindings", params(ReasonQuery), responses(
     (status = 200, description = "Unbound", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

@@ -62,7 +62,8 @@ async fn show(
 
 /// Change an org role
 ///
-/// You can't rename built-in roles, or change the permissions of `owner`. Needs `organization.manage`.
+/// You can't rename built-in roles, or change the permissions of `owner`. Needs `organization.manage`, and every
+/// permission that you add to the role.
 #[utoipa::path(put, path = "/org-roles/{id}", tag = "Org roles", params(Confirm),
     responses((status = 200, description = "The changed org role", body = OrgRoleView)))]
 async fn update(

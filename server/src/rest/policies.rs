@@ -112,8 +112,8 @@ struct Versions {
 /// Save a new version
 ///
 /// New requests get this version. Open requests keep theirs. With `baseVersion`, you never overwrite a version that
-/// someone else saved in the meantime (409). Needs `policies.manage`. Policies can require approval for this change.
-/// Then it takes effect once it's approved.
+/// someone else saved in the meantime (409). Needs `policies.manage`, and `requests.open` if the policy is bound.
+/// Policies can require approval for this change. Then it takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/versions", tag = "Approval policies", responses(
     (status = 201, description = "The policy in its new version", body = PolicyView),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -132,8 +132,9 @@ async fn save(
 
 /// Archive a policy
 ///
-/// This also ends its bindings. You can't bind it again. Open requests keep it. Needs `policies.manage`. Policies can
-/// require approval for this change. Then it takes effect once it's approved.
+/// This also ends its bindings. You can't bind it again. Open requests keep it. Needs `policies.manage`, and
+/// `requests.open` if the policy is bound. Policies can require approval for this change. Then it takes effect once
+/// it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/archival", tag = "Approval policies", params(ReasonQuery),
     responses(
         (status = 200, description = "Archived", body = Gated),

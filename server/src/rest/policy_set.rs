@@ -72,8 +72,9 @@ async fn plan(
 /// Apply a policy file
 ///
 /// Makes the organization equal to the file: creates and saves policies, archives those that aren't in the file, and
-/// replaces all bindings. All changes take effect together, or none. Needs `policies.manage`. If policies require
-/// approval for a change, all changes wait for approval in one request.
+/// replaces all bindings. All changes take effect together, or none. Needs `policies.manage`, and `requests.open` if
+/// bindings or bound policies change. If policies require approval for a change, all changes wait for approval in one
+/// request.
 #[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(How, IdempotencyHeader), responses(
     (status = 200, description = "Policies and bindings match the file", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

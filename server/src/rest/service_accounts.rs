@@ -86,8 +86,9 @@ async fn change(
 
 /// Issue a token of a service account
 ///
-/// It has the scopes of the service account. The answer has its secret, which is shown only once. To rotate or revoke it,
-/// use `/tokens/{id}`. Needs `members.manage` and `tokens.manage`.
+/// It has the scopes of the service account. The answer has its secret, which is shown only once. To rotate or revoke
+/// it, use `/tokens/{id}`. Needs `members.manage` and `tokens.manage`, and the permissions that the service account's
+/// scopes stand for.
 ///
 /// If you repeat the call with the same `Idempotency-Key`, no second token is created. The answer is 409 with the id of
 /// the first, because its secret can't be shown again.
@@ -110,7 +111,8 @@ async fn issue(
 /// Trust a pipeline
 ///
 /// Its jobs get an API token of the service account with `POST /session/pipeline`, so you store no secret. To end that,
-/// revoke the token. Needs `members.manage` and `tokens.manage`.
+/// revoke the token. Needs `members.manage` and `tokens.manage`, and the permissions that the service account's scopes
+/// stand for.
 #[utoipa::path(post, path = "/service-accounts/{id}/pipelines", tag = "Service accounts", params(IdempotencyHeader),
     responses((status = 201, description = "The token, without a secret", body = TokenView)))]
 async fn trust(

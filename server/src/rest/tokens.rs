@@ -56,8 +56,9 @@ async fn issue(
 
 /// Rotate a token's secret
 ///
-/// For a while, the previous secret stays valid, so that you can update your pipelines. Only the token's owner can do
-/// this. The body is optional. Needs `tokens.manage`.
+/// For a while, the previous secret stays valid, so that you can update your pipelines. The body is optional. Needs
+/// `tokens.manage`. Only its owner can rotate a member's token. A service account's token also needs `members.manage`,
+/// and the permissions that its scopes stand for.
 ///
 /// If you repeat the call with the same `Idempotency-Key`, the secret isn't rotated again. The answer is 409, because
 /// it can't be shown again.

@@ -63,8 +63,8 @@ async fn version(
 
 /// Restore a version of a policy
 ///
-/// Saves its content as a new version. The body is optional. Needs `policies.manage`. Policies can require approval for
-/// this change. Then it takes effect once it's approved.
+/// Saves its content as a new version. The body is optional. Needs `policies.manage`, and `requests.open` if the policy
+/// is bound. Policies can require approval for this change. Then it takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/versions/{version}/restoration", tag = "Approval policies",
     params(("version" = u32, Path, description = "The number of the version to restore.")),
     request_body = RestoreBody, responses(

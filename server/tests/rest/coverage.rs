@@ -112,6 +112,7 @@ fn example(method: &str, path: &str) -> Option<Value> {
         ("POST", "/environments/{id}/freeze") => json!({ "reason": "Incident" }),
         (_, "/clusters" | "/clusters/{id}") => json!({ "slug": "new", "name": "New" }),
         ("POST", "/members/{id}/erasure") => json!({ "memberName": "Gus", "reason": "They asked for it" }),
+        ("PUT", "/message-settings") => json!({ "showChanges": false }),
         ("PUT", "/retention") => json!({ "payloadMonths": 12 }),
         ("PATCH", "/members/{id}") => json!({ "name": "Another" }),
         (_, "/teams" | "/teams/{id}") => json!({ "name": "new" }),

@@ -6,6 +6,7 @@
 mod api;
 mod audit;
 mod audit_chain;
+mod bound_inputs;
 mod break_glass;
 mod command;
 mod confirmation;
@@ -35,6 +36,7 @@ mod simulations;
 mod statements;
 mod strictness;
 mod superseding;
+mod targets;
 mod tokens;
 mod waiting;
 #[path = "../../../service/tests/support/mod.rs"]

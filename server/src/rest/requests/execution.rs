@@ -26,7 +26,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// checked again. If something fails, the answer is 422 with every violation. The digest must be the one of the
 /// approved payload. If a newer request for the same thing has already run, the violation is `newer-released`. With
 /// `allowOlder`, you can run the older one anyway. If you repeat the call with the same `Idempotency-Key`, you get the
-/// same claim. If a webhook executor runs the request, the answer is 409 `executor-in-charge`.
+/// same claim. If a webhook executor runs the request, the answer is 409 `executor-in-charge`. For someone else's
+/// request, it takes `requests.manage`.
 #[utoipa::path(post, path = "/requests/{id}/claim", tag = "Requests", params(IdempotencyHeader),
     responses((status = 200, description = "The claim. Run the action now, then report the result", body = ClaimView)))]
 async fn claim(
@@ -43,7 +44,8 @@ async fn claim(
 /// Report the result
 ///
 /// If a webhook executor runs the request, it reports through its callback. Members with `requests.manage` can report
-/// instead. Others get 409 `executor-in-charge`. A long `detail` is shortened, never refused.
+/// instead. Others get 409 `executor-in-charge`. A long `detail` is shortened, never refused. For someone else's
+/// request, it takes `requests.manage`.
 #[utoipa::path(post, path = "/requests/{id}/result", tag = "Requests", request_body = ResultBody,
     responses((status = 200, description = "The request with its result", body = RequestView)))]
 async fn report(
@@ -58,7 +60,8 @@ async fn report(
 /// Let the executor try again
 ///
 /// For an approved request that couldn't be sent to its webhook executor, for instance because the target was frozen.
-/// Everything is checked again. Everyone who could claim the request can do this.
+/// Everything is checked again. Everyone who could claim the request can do this. For someone else's request, it takes
+/// `requests.manage`.
 #[utoipa::path(post, path = "/requests/{id}/execution", tag = "Requests", responses(
     (status = 202, description = "Sent to the executor again", body = RequestView),
     (status = 409, description = "Nothing to retry", body = Details, content_type = "application/problem+json")))]

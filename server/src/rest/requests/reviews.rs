@@ -20,8 +20,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// Approve or reject
 ///
 /// API tokens can't do this. Each member can review a request once. If a newer request replaces this one, approving it
-/// answers 409 until you send the newer request's number as `supersededBy`. If you're someone's delegate, you can decide for
-/// them with `onBehalfOf`.
+/// answers 409 until you send the newer request's number as `supersededBy`. If you're someone's delegate, you can
+/// decide for them with `onBehalfOf`. It takes `requests.review`, unless a policy names you, your team or your org role.
 #[utoipa::path(post, path = "/requests/{id}/reviews", tag = "Requests",
     responses((status = 201, description = "The request after the review", body = RequestView)))]
 async fn review(
@@ -49,7 +49,8 @@ async fn retract(
 
 /// Add a comment
 ///
-/// API tokens can't do this. With `changesRequested`, the comment asks the requester for changes.
+/// API tokens can't do this. With `changesRequested`, the comment asks the requester for changes. That takes
+/// `requests.review`, unless a policy names you, your team or your org role.
 #[utoipa::path(post, path = "/requests/{id}/comments", tag = "Requests", params(IdempotencyHeader),
     responses((status = 201, description = "The request with the comment", body = RequestView)))]
 async fn comment(

@@ -20,6 +20,19 @@ const PLAIN: &str = "type enum const required dependentRequired format pattern m
 const FORMATS: &str = "date date-time time duration email idn-email hostname ipv4 ipv6 uri uri-reference uri-template iri \
     iri-reference uuid regex json-pointer relative-json-pointer";
 
+/// Older drafts, each with the keywords and formats that came right after it.
+const ADDED_AFTER: [(&str, &str); 4] = [
+    ("2019-09", "prefixItems $dynamicRef"),
+    (
+        "draft-07",
+        "dependentRequired dependentSchemas unevaluatedProperties unevaluatedItems minContains maxContains uuid duration",
+    ),
+    ("draft-06", "if then else iri iri-reference idn-email relative-json-pointer"),
+    ("draft-04", "const contains propertyNames uri-reference uri-template json-pointer"),
+];
+/// Keywords that check nothing themselves.
+const ANNOTATIONS: &str = "title description default examples deprecated readOnly writeOnly definitions id";
+
 /// How many subschemas can apply to one value, counting each way to reach them.
 pub const MAX_APPLICATIONS: u64 = 20_000;
 /// How many references and combinations can follow each other on one value.
@@ -77,8 +90,24 @@ pub fn warnings(schema: &Value) -> Vec<String> {
         Some(t!(actions.schema_unknown_format, format, path, suggestion))
     };
     let all = subschemas(schema);
-    let entries = all.iter().flat_map(|(prefix, schema)| schema.iter().map(move |entry| (prefix, entry)));
-    entries.filter_map(|(prefix, (keyword, value))| warning(prefix, keyword, value)).take(MAX_WARNINGS).collect()
+    let draft =
+        ADDED_AFTER.iter().position(|(draft, _)| schema["$schema"].as_str().is_some_and(|url| url.contains(draft)));
+    let entries = all.iter().flat_map(|(prefix, schema)| schema.iter().map(move |entry| (prefix, schema, entry)));
+    let warnings = entries.filter_map(|(prefix, schema, (keyword, value))| {
+        warning(prefix, keyword, value).or_else(|| {
+            let draft = draft.filter(|draft| is_ignored_by_draft(*draft, schema, keyword))?;
+            Some(t!(actions.schema_ignored_by_draft, path = format!("{prefix}{keyword}"), draft = ADDED_AFTER[draft].0))
+        })
+    });
+    warnings.take(MAX_WARNINGS).collect()
+}
+
+/// `draft` is an index of [`ADDED_AFTER`]. Up to draft 7, everything beside a `$ref` is ignored.
+fn is_ignored_by_draft(draft: usize, schema: &Map<String, Value>, keyword: &str) -> bool {
+    let name = schema[keyword].as_str().filter(|_| keyword == "format").unwrap_or(keyword);
+    let checks = !(keyword.starts_with('$') || keyword.starts_with("x-") || has(ANNOTATIONS, keyword));
+    ADDED_AFTER[..=draft].iter().any(|(_, added)| has(added, name))
+        || draft > 0 && checks && schema.contains_key("$ref")
 }
 
 /// Whether references make more than [`MAX_APPLICATIONS`] subschemas apply to one value, or form an overlong chain. Recursion
@@ -127,6 +156,17 @@ mod tests {
             ]
         );
         assert_eq!(warnings(&json!({ "flag": "checkout", "percent": 5 })).len(), 2, "an example isn't a schema");
+    }
+
+    #[test]
+    fn what_an_older_draft_ignores_is_named() {
+        let properties =
+            json!({ "id": { "format": "uuid" }, "name": { "$ref": "#", "title": "Name", "maxLength": 9 } });
+        let mut schema = json!({ "properties": properties, "const": 1 });
+        assert_eq!(warnings(&schema), [""; 0]);
+        schema["$schema"] = json!("http://json-schema.org/draft-07/schema#");
+        let paths: Vec<_> = warnings(&schema).iter().map(|text| text.split('`').nth(1).unwrap().to_owned()).collect();
+        assert_eq!(paths, ["properties.id.format", "properties.name.maxLength"]);
     }
 
     #[test]

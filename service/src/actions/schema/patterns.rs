@@ -21,9 +21,17 @@ pub(super) fn all(schema: &Value) -> Vec<&str> {
 /// Estimates the worst cost of a pattern for each byte of text: its length with counted repetitions written out.
 pub(super) fn size(pattern: &str) -> u64 {
     let (mut size, mut last, mut outer) = (0_u64, 0_u64, Vec::new());
-    let mut backtracks = ["(?=", "(?!", "(?<=", "(?<!", "(?>"].iter().any(|start| pattern.contains(start));
+    let looks_around = |text: &str| ["(?=", "(?!", "(?<=", "(?<!", "(?>"].iter().any(|start| text.starts_with(start));
+    // Look-aheads right after `^` run only once, unless there is an alternative without that anchor.
+    let (mut is_at_start, mut has_leading_look_ahead, mut backtracks) = (pattern.starts_with('^'), false, false);
     let mut chars = pattern.chars();
     while let Some(character) = chars.next() {
+        let position = pattern.len() - chars.as_str().len() - character.len_utf8();
+        let is_look_around = looks_around(&pattern[position..]);
+        is_at_start &= position == 0 || !outer.is_empty() || is_look_around;
+        let is_leading = is_look_around && is_at_start && outer.is_empty();
+        has_leading_look_ahead |= is_leading;
+        backtracks |= is_look_around && !is_leading || character == '|' && outer.is_empty() && has_leading_look_ahead;
         match character {
             '(' => outer.push(std::mem::take(&mut size)),
             ')' => (last, size) = (size, size.saturating_add(outer.pop().unwrap_or_default())),
@@ -56,5 +64,13 @@ mod tests {
         assert_eq!(size("((ab){10}c){1,20}"), 420);
         assert_eq!(size(r"[\]{99}]\{9}"), 4);
         assert_eq!(size(r"(a)\1"), 200);
+    }
+
+    #[test]
+    fn only_look_ahead_that_runs_once_is_cheap() {
+        assert_eq!(size("^(?=a)(?!b)(c|d)"), 10);
+        for costly in ["(?=a)b", "^a(?=b)", "^((?=a)b)*", "^(?=(?=a))", "^(?=a)b|c"] {
+            assert!(size(costly) >= 100, "{costly}");
+        }
     }
 }

@@ -14,6 +14,8 @@ const SWITCHES: &str = "true false yes no on off null none read write enabled di
 /// Shown outside of secrets.
 const KEYWORDS: &str = "allow deny always never ifnotpresent clusterip nodeport loadbalancer get list watch create update patch \
     delete debug info warn error 0.0.0.0/0 ::/0";
+const KINDS: &str = "deployment statefulset daemonset job cronjob pod service ingress networkpolicy configmap secret namespace \
+    persistentvolume persistentvolumeclaim serviceaccount role rolebinding clusterrole clusterrolebinding";
 const UNITS: &str = "% m k ki mi gi ti g kb mb gb ms s h d";
 const QUANTITIES: &str = "port replica size limit timeout max min count second milli millisecond byte memory cpu ttl rate interval capacity \
     storage version weight percent threshold retention duration delay period worker connection";
@@ -69,6 +71,7 @@ pub(super) fn is_harmless(name: &str, value: &str) -> bool {
     is_listed(KEYWORDS, value)
         || is_quantity(name, value)
         || is_version(value)
+        || name == "kind" && is_listed(KINDS, value)
         || is_image_key(name) && is_image(value)
         || names_release && is_tag(value)
 }

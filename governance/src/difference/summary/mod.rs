@@ -220,7 +220,7 @@ impl<'a> Line<'a> {
     }
 
     fn change(&self, rank: Rank, line: Option<String>) -> Change {
-        let is_label = self.entry.key.is_some_and(|key| key.contains('/'));
+        let is_label = self.entry.key.is_some_and(|key| key.contains('/') || key == "apiVersion");
         Change { rank: if is_label { Rank::Label } else { rank }, line }
     }
 

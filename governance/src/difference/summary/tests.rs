@@ -140,6 +140,10 @@ fn nothing_is_left_out_without_being_counted() {
     assert_eq!(yaml("a: 1\n", "a: 2\n# note\n---\n"), ["a 1 → 2", "and 2 more"]);
     let diff = "--- a/v\n+++ b/v\n@@ -1 +1 @@\n-a: 1\n+a: 2\ndiff --git a/app.jar b/app.jar\nBinary files a/app.jar and b/app.jar differ\n";
     assert_eq!(summary("text/x-diff", None, diff), ["a 1 → 2", "and 1 more"]);
+    assert_eq!(
+        yaml("apiVersion: v1\nkind: Service\na: 1\n", "a: 1\n"),
+        ["removed kind: Service", "removed apiVersion: v1"]
+    );
     let many = |value: u32| (0..9).map(|index| format!("n{index}: {value}\n")).collect::<String>();
     let lines = yaml(&many(1), &many(2));
     assert_eq!((lines.len(), lines[4].as_str(), lines[5].as_str()), (6, "n4 1 → 2", "and 4 more"));

@@ -325,6 +325,14 @@ fn a_payload_that_is_no_longer_kept_says_so_and_keeps_its_digest() {
     assert!(card("").contains("Only the action and its target."));
 }
 
+#[test]
+fn an_empty_payload_comes_with_a_warning() {
+    for (text, is_warned) in [("", true), ("a", false)] {
+        let payload = Payload::Text { media_type: "text/plain".into(), text: text.into(), before: None };
+        assert_eq!(card(&payload, "").contains("The payload is empty"), is_warned);
+    }
+}
+
 /// The card without its marks for colours and changed words.
 pub(crate) fn words(card: &str) -> String {
     let mut text = String::new();

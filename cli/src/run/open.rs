@@ -2,6 +2,7 @@
 
 use super::Run;
 use super::interrupts::Came;
+use crate::client::Failure;
 use crate::exit;
 use crate::output::{BOLD, YELLOW, harmless};
 use crate::progress::{not_covered, superseded};
@@ -28,7 +29,13 @@ impl Run<'_> {
                 self.opened(request);
                 Ok(())
             }
-            Came::Done(Err(failure)) => Err(self.failed(&failure)),
+            Came::Done(Err(failure)) => {
+                let status = self.failed(&failure);
+                if matches!(&failure, Failure::Refused(problem) if problem.detail.contains("Idempotency-Key")) {
+                    self.progress.say(t!(run.differs_from_first_run));
+                }
+                Err(status)
+            }
             Came::Signal(signal) => {
                 self.progress.say(&t!(run.interrupted_opening, key));
                 Err(exit::of_signal(signal.number))

@@ -107,7 +107,9 @@ async fn a_second_job_runs_only_the_command_that_the_first_one_asked_for() {
     pipeline.approve(&pipeline.pending().await).await;
     waiting.await.unwrap().expect(0);
     let second = ["--no-wait", "--idempotency-key", "job"];
-    pipeline.run(&second, "elsewhere").await.unwrap().expect(13);
+    let refused = pipeline.run(&second, "elsewhere").await.unwrap();
+    assert!(refused.err.contains("COMMAND differs from the first run"), "{}", refused.err);
+    refused.expect(13);
     assert!(fs::read(pipeline.path("applied")).is_err() && fs::read(pipeline.path("elsewhere")).is_err());
     pipeline.run(&second, "applied").await.unwrap().expect(0);
     assert!(fs::read(pipeline.path("applied")).is_ok());

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use words::view;
 
 use super::super::reading::Reading;
-use super::super::shown::Shown;
+use super::super::shown::{Body, Shown};
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
 /// All of it.
@@ -18,12 +18,22 @@ pub fn notes(shown: &Shown) -> impl IntoView + use<> {
             </div>
         }
     });
+    let is_empty = shown.parts <= 1
+        && matches!(&shown.body, Body::Lines(lines) if lines.iter().all(|line| line.segments.iter().all(|part| part.text.is_empty())));
+    let empty = is_empty.then(|| {
+        view! {
+            <div class="px-4 py-3">
+                <Notice tone=Tone::Warn title=t!(payload.empty_title)>{t!(payload.empty_text)}</Notice>
+            </div>
+        }
+    });
     let line_ends = shown.line_ends.map(|(old, new)| {
         view! { <p class="reader-note"><Icon glyph=Glyph::Info /> {t!(payload.line_endings_changed, old, new)}</p> }
     });
     view! {
         {hidden(shown.hidden)}
         {uncompared}
+        {empty}
         {shown.secrets.then(|| secrets(&shown.reading))}
         {line_ends}
     }

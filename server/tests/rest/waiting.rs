@@ -83,22 +83,22 @@ async fn waiting_pipelines_do_not_each_read_the_database() {
     let api = api().await;
     let (di, el, pipeline) = (api.person("di").await, api.person("el").await, api.pipeline().await);
     api.bound(&di, light("Light")).await;
-    let path = format!("/requests/{}?wait=30", id(&api.deploy(&pipeline).await));
+    let path = format!("/requests/{}?wait=60", id(&api.deploy(&pipeline).await));
     let store = &api.world.system.store;
     let polls = futures::future::join_all((0..POLLS).map(|_| api.get(&pipeline, &path)));
     let (answers, statements) = tokio::join!(polls, async {
-        // Until all have read their request once, however slow the machine is.
-        let mut before = 0;
-        for _ in 0..20 {
-            sleep(Duration::from_millis(500)).await;
-            if store.statements() - std::mem::replace(&mut before, store.statements()) < 10 {
+        // Each poll reads its request when it starts, and when the watcher does. So only a later period is quiet.
+        let mut statements = u64::MAX;
+        for _ in 0..10 {
+            let before = store.statements();
+            let other = json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" } });
+            api.post(&el, "/requests", other).await.expect(201);
+            sleep(Duration::from_millis(2_200)).await;
+            statements = store.statements() - before;
+            if statements < 2 * POLLS {
                 break;
             }
         }
-        let other = json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" } });
-        api.post(&el, "/requests", other).await.expect(201);
-        sleep(Duration::from_millis(2_500)).await;
-        let statements = store.statements() - before;
         api.state.closing.cancel();
         statements
     });

@@ -481,3 +481,11 @@ test("a request says when the next reminder comes", async ({ rest, owner, visit 
   await unfoldCard(owner, "Activity");
   await expect(owner.getByText(/Next reminder\s+in/)).toBeVisible();
 });
+
+test("the island starts even if the browser never reports that it's idle", async ({ owner, visit }) => {
+  await owner.addInitScript(() => {
+    window.requestIdleCallback = (callback, options) => (options?.timeout ? window.setTimeout(callback, options.timeout) : 0);
+  });
+  await visit(owner, "/approval-policies/new");
+  await expect(owner.locator('leptos-island [data-hydrated="true"]')).toHaveCount(1);
+});

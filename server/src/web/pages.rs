@@ -104,9 +104,14 @@ async fn without_idle_scripts(response: Response) -> Response {
     let Ok(html) = str::from_utf8(&bytes) else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
     let reacts = site::has_wasm() && html.contains("<leptos-island");
     let prefetches = site::has_wasm() && html.contains(PREFETCH_WASM);
-    let html = if reacts { html.to_owned() } else { strip_scripts(html, prefetches) };
+    let html = if reacts { with_hydration_timeout(html) } else { strip_scripts(html, prefetches) };
     parts.headers.remove(header::CONTENT_LENGTH);
     Response::from_parts(parts, Body::from(html))
+}
+
+/// Leptos starts the wasm once the browser is idle. Chromium sometimes never reports that, so the wait gets a timeout.
+fn with_hydration_timeout(html: &str) -> String {
+    html.replacen("requestIdleCallback(c)", "requestIdleCallback(c, { timeout: 200 })", 1)
 }
 
 /// Cuts what `HydrationScripts` wrote (from its first preload to the end of its script), and what

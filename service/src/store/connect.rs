@@ -241,6 +241,17 @@ impl Store {
     /// # Errors
     /// A connection cannot be closed in good order.
     pub async fn close(self) -> Result<(), Error> {
+        if self.is_sqlite() {
+            // The last connection to close removes the write-ahead log. One that is still returning to the pool would close at
+            // the same time as another, and then neither is the last.
+            let pool = self.database.get_sqlite_connection_pool();
+            let all_idle = async {
+                while pool.num_idle() < pool.size() as usize {
+                    tokio::time::sleep(Duration::from_millis(2)).await;
+                }
+            };
+            let _ = tokio::time::timeout(RETURN_TIMEOUT, all_idle).await;
+        }
         Ok(self.database.close().await?)
     }
 
@@ -252,6 +263,9 @@ impl Store {
 /// How many connections there are, and how many of them pages may keep while they wait for something else.
 const CONNECTIONS: u32 = 16;
 const PLACES: usize = 8;
+
+/// How long closing waits for connections to return to the pool.
+const RETURN_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// How many idle connections to SQLite stay open.
 const IDLE: usize = 4;

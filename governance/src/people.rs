@@ -2,6 +2,7 @@
 
 mod accounts;
 mod delegation;
+mod duplicates;
 mod typed;
 
 pub use crate::permission::Permission;
@@ -9,6 +10,7 @@ pub use crate::requesters::Requesters;
 pub(crate) use accounts::starter_name;
 pub use accounts::{CodeHost, ServiceAccount, account_name};
 pub use delegation::Delegation;
+pub use duplicates::Identifiers;
 pub use typed::typed_list;
 
 use crate::action::Action;
@@ -87,6 +89,8 @@ struct Everyone {
     accounts: BTreeMap<MemberId, ServiceAccount>,
     /// The members by their names at code hosts, which are in lower case.
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
+    /// Each duplicate, with the member who counts in their place.
+    duplicates: BTreeMap<MemberId, MemberId>,
     memos: Memos,
 }
 

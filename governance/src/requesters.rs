@@ -27,6 +27,12 @@ impl Requesters {
         self.requester.into_iter().chain(self.other)
     }
 
+    /// Replaces each of them.
+    #[must_use]
+    pub fn map(self, replace: impl Fn(MemberId) -> MemberId) -> Self {
+        Self::from(self.requester.map(&replace)).and(self.other.map(replace))
+    }
+
     /// Only those for whom something holds.
     #[must_use]
     pub fn filter(self, holds: impl Fn(MemberId) -> bool) -> Self {

@@ -11,6 +11,9 @@ const LONGEST: usize = 256;
 /// The most characters of a member's name.
 const LONGEST_MEMBER_NAME: usize = 100;
 
+/// How many of a user's addresses are compared with those of members.
+const MAX_ADDRESSES: usize = 100;
+
 /// The attributes of a user that Countersign keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -51,6 +54,15 @@ impl User {
             self.emails.iter().filter(|email| email.value.as_deref().is_some_and(|text| !text.trim().is_empty()));
         let best = given.min_by_key(|email| (email.primary != Some(true), !is_for_work(email)));
         best.and_then(|email| email.value.as_deref()).unwrap_or(&self.user_name).trim().to_lowercase()
+    }
+
+    /// Returns the user's addresses, in lower case: the main one, a user name in the form of an address, and the first others.
+    pub fn addresses(&self) -> BTreeSet<String> {
+        let given = self.emails.iter().filter_map(|email| email.value.as_deref()).take(MAX_ADDRESSES);
+        let main = self.email();
+        let given = given.chain([self.user_name.as_str(), &main]);
+        let is_address = |text: &&str| text.contains('@') && !text.contains(char::is_control);
+        given.map(str::trim).filter(is_address).map(str::to_lowercase).collect()
     }
 
     /// The member's name, if the provider sent one. It never fails, since the same call can deactivate someone.

@@ -101,12 +101,20 @@ impl SignOnRules {
         self
     }
 
-    /// Gives a group's rule its new name, unless that has a rule of its own. Tells whether it did.
+    /// Gives a group's rules its new name, unless that has a rule of the same kind. Returns whether any rule changed.
     pub fn rename_group(&mut self, issuer: &str, from: &str, to: &str) -> bool {
-        let place = |group: &str| self.groups.iter().position(|rule| rule.issuer == issuer && rule.group == group);
-        let (Some(old), None) = (place(from), place(to)) else { return false };
-        to.clone_into(&mut self.groups[old].group);
-        true
+        let giving = self.groups.iter_mut().filter(|rule| rule.issuer == issuer).map(|rule| &mut rule.group);
+        let joining = self.joining.iter_mut().filter(|rule| rule.issuer == issuer);
+        let joining = joining.filter_map(|rule| match &mut rule.people {
+            Joiners::Group(group) => Some(group),
+            Joiners::Domain(_) => None,
+        });
+        let rename = |mut names: Vec<&mut String>| {
+            let is_free = names.iter().all(|name| *name != to);
+            let old = names.iter_mut().find(|name| is_free && **name == from);
+            old.map(|name| to.clone_into(name)).is_some()
+        };
+        rename(giving.collect()) | rename(joining.collect())
     }
 
     /// What belongs to a provider.

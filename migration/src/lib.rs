@@ -61,6 +61,7 @@ mod m0043_insight_lists;
 mod m0044_one_aim;
 mod m0045_bound_inputs;
 mod m0046_message_settings;
+mod m0047_duplicate_members;
 
 /// All migrations, in their order. [`up`] runs them in one transaction: some lift what keeps the log append-only
 /// until they are done.
@@ -117,6 +118,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0044_one_aim::Migration),
             Box::new(m0045_bound_inputs::Migration),
             Box::new(m0046_message_settings::Migration),
+            Box::new(m0047_duplicate_members::Migration),
         ]
     }
 }

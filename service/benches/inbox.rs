@@ -184,6 +184,7 @@ async fn join(world: &World, cast: &Cast) -> Vec<MemberId> {
             joined_at: Set(noon()),
             github_name: Set(None),
             gitlab_name: Set(None),
+            duplicate_of: Set(None),
         };
         members::Entity::insert(row).exec_without_returning(&*tx).await.unwrap();
         let row = member_roles::ActiveModel { member_id: Set(id), role_id: Set(member.id) };

@@ -36,6 +36,7 @@ mod mails;
 mod names;
 mod new_policies;
 mod notifications;
+mod one_member;
 mod org_roles;
 mod outages;
 mod own_actions;

@@ -6,7 +6,7 @@ use governance::wire::directory::MemberBody;
 use governance::wire::privacy::ErasureBody;
 use leptos::prelude::*;
 use service::accounts::recovery;
-use service::directory::{erasure, members};
+use service::directory::{duplicates, erasure, members};
 
 use crate::session::{caller, system};
 use crate::{Refused, form};
@@ -54,6 +54,17 @@ pub async fn reactivate_member(id: MemberId) -> Result<(), Refused> {
     let body = MemberBody { active: Some(true), ..MemberBody::default() };
     let member = members::update(&system()?, &caller().await?, id, body, None).await?;
     form::done(&format!("/settings/members/{id}"), &t!(members.was_reactivated, name = member.name));
+    Ok(())
+}
+
+/// Makes a duplicate the member who counts, and deactivates the other.
+///
+/// # Errors
+/// As for deactivating; 409 for a member who is no duplicate, and where the provider deactivated the person.
+#[server(endpoint = "members/keep")]
+pub async fn keep_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
+    let member = duplicates::keep(&system()?, &caller().await?, id, confirmed).await?;
+    form::done(&format!("/settings/members/{id}"), &t!(members.kept, name = member.name));
     Ok(())
 }
 

@@ -71,7 +71,7 @@ impl Session {
     /// [`Refusal::OwnSession`] for the holder, whatever their roles; [`Refusal::MayNot`];
     /// [`Refusal::AlreadyReviewed`]; [`Refusal::SessionRuns`] before its end.
     pub fn reviewable(&self, by: MemberId, reviewed: bool, roster: &Roster, at: Timestamp) -> Result<(), Refusal> {
-        if by == self.holder {
+        if roster.counted_as(by) == roster.counted_as(self.holder) {
             return Err(Refusal::OwnSession);
         }
         if !roster.may(by, Permission::BreakGlassReview) {

@@ -105,5 +105,6 @@ const fn barred(bar: Bar) -> &'static str {
         Bar::NotNamed => t!(policy_tests.bar_not_named),
         Bar::MayNotReview => t!(requests.bar_cannot_review),
         Bar::Delegate => t!(policy_tests.bar_delegate),
+        Bar::Duplicate => t!(requests.bar_duplicate),
     }
 }

@@ -25,7 +25,7 @@ pub struct Feasibility {
 /// members × memberships steps, and once for each roster.
 pub fn feasibility(policy: &Policy, requester: impl Into<Requesters>, roster: &Roster) -> Feasibility {
     // Only an eligible requester makes a difference.
-    let requester = requester.into().filter(|id| eligibility(policy, id, None, roster).holds());
+    let requester = roster.counted_requesters(requester).filter(|id| eligibility(policy, id, None, roster).holds());
     let work = || Supply::new(policy, roster).reasons(requester);
     let question = (policy.id, policy.version, Asked::Reasons(requester));
     let reasons = roster.memos().outlooks.recall(question, policy, work).to_vec();

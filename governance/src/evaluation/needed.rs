@@ -32,7 +32,7 @@ impl<'a> Needed<'a> {
     /// stored ones: a draft can differ from what its version says.
     pub fn by(&self, policies: &[&Policy], approved: &BTreeSet<Approval>, requester: impl Into<Requesters>) -> bool {
         let matters = |id: MemberId| approved.iter().chain([&self.approval]).any(|one| [one.of, one.by].contains(&id));
-        let requester = requester.into().filter(matters);
+        let requester = self.roster.counted_requesters(requester).filter(matters);
         if let Some(answer) = alone(policies, approved, self.approval, requester, self.roster) {
             return answer;
         }
@@ -42,7 +42,7 @@ impl<'a> Needed<'a> {
         }
         let any_team = policies.iter().any(|policy| policy.template.quorum.min_distinct_teams > 0);
         let peer = |id: MemberId| {
-            let member = self.roster.active(id)?;
+            let member = self.roster.active(id).filter(|_| self.roster.duplicate_of(id).is_none())?;
             let teams = member.teams.iter().filter(|team| {
                 any_team || names(policies, *team, |quorum| &quorum.required_team_ids, |approvers| &approvers.teams)
             });

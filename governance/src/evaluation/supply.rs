@@ -58,6 +58,7 @@ impl<'a> Supply<'a> {
     /// The members whom a request by `requester` leaves out.
     fn left_out(&self, requester: Requesters) -> Vec<&'a Member> {
         let bars = !self.policy.template.requester_can_approve;
+        let requester = self.roster.counted_requesters(requester);
         requester.iter().filter(|_| bars).filter_map(|id| self.eligible.get(&id)).copied().collect()
     }
 
@@ -149,6 +150,9 @@ impl<'a> Supply<'a> {
             }
             Missing::User(id) if is_among(id, out) => {
                 t!(evaluation.needs_requester, name = roster.member_name(id))
+            }
+            Missing::User(id) if roster.duplicate_of(id).is_some() => {
+                t!(evaluation.needs_duplicate, name = roster.member_name(id))
             }
             Missing::User(id) => t!(evaluation.needs_deactivated, name = roster.member_name(id)),
             Missing::Team(id) => t!(evaluation.needs_team_member, team = roster.team_name(id)),

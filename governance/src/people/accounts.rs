@@ -90,11 +90,12 @@ impl Roster {
         self
     }
 
-    /// The same with the service accounts and names of another roster, of which this one is a variant.
+    /// The same with the service accounts, names and duplicates of another roster, of which this one is a variant.
     #[must_use]
     pub fn with_pipelines_of(mut self, other: &Self) -> Self {
         self.everyone.accounts = other.everyone.accounts.clone();
         self.everyone.code_hosts = other.everyone.code_hosts.clone();
+        self.everyone.duplicates = other.everyone.duplicates.clone();
         self
     }
 

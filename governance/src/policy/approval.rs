@@ -53,13 +53,16 @@ impl Approval {
     /// A delegate has the rights of the delegator and no others. Both have to be active, and where the requester can't
     /// approve, neither of them is one of the [`Requesters`].
     pub fn eligibility(self, policy: &Policy, requester: impl Into<Requesters>, roster: &Roster) -> Eligibility {
-        let (template, requester) = (&policy.template, requester.into());
+        let (template, requester) = (&policy.template, roster.counted_requesters(requester));
         if self.is_delegated() {
             if !template.allow_delegates {
                 return Eligibility::NotEligible(Bar::Delegate);
             }
             if roster.active(self.by).is_none() {
                 return Eligibility::NotEligible(Bar::Inactive);
+            }
+            if roster.duplicate_of(self.by).is_some() {
+                return Eligibility::NotEligible(Bar::Duplicate);
             }
             if !template.requester_can_approve && requester.contains(self.by) {
                 return Eligibility::NotEligible(Bar::Requester);

@@ -72,6 +72,8 @@ pub enum Bar {
     MayNotReview,
     /// The approval is by a delegate, and the policy doesn't accept those.
     Delegate,
+    /// The same person is another member, too, who counts in this one's place.
+    Duplicate,
 }
 
 impl Bar {
@@ -83,6 +85,7 @@ impl Bar {
             Self::NotNamed => t!(policy.not_named),
             Self::MayNotReview => t!(policy.cannot_review),
             Self::Delegate => t!(policy.no_delegates),
+            Self::Duplicate => t!(policy.duplicate),
         }
     }
 }
@@ -96,7 +99,7 @@ pub fn eligibility(
 ) -> Eligibility {
     let person = roster.member(member);
     person.map_or(Eligibility::NotEligible(Bar::Inactive), |person| {
-        eligibility_of(policy, person, requester.into(), roster)
+        eligibility_of(policy, person, roster.counted_requesters(requester), roster)
     })
 }
 
@@ -104,6 +107,9 @@ fn eligibility_of(policy: &Policy, person: &Member, requester: Requesters, roste
     let template = &policy.template;
     if !person.active {
         return Eligibility::NotEligible(Bar::Inactive);
+    }
+    if roster.duplicate_of(person.id).is_some() {
+        return Eligibility::NotEligible(Bar::Duplicate);
     }
     // Before all grounds: whatever else names the requester does not count.
     if !template.requester_can_approve && requester.contains(person.id) {
@@ -148,7 +154,7 @@ pub fn eligible<'a>(
     requester: impl Into<Requesters>,
     roster: &'a Roster,
 ) -> impl Iterator<Item = (&'a Member, Ground)> {
-    let requester = requester.into();
+    let requester = roster.counted_requesters(requester);
     // Where approvers are left open, nearly everyone is one. Many callers need only the first.
     let template = &policy.template;
     let everyone = template.approvers.is_none().then(|| roster.members()).into_iter().flatten();

@@ -23,6 +23,9 @@ pub struct MemberView {
     pub org_roles: Vec<Ref>,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub joined_at: Timestamp,
+    /// Another member who is the same person, and counts in this one's place. Absent for nearly everyone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub duplicate_of: Option<Ref>,
 }
 
 /// `PATCH /members/{id}`. Fields that you leave out stay as they are.

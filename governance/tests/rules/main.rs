@@ -13,6 +13,7 @@ mod changes;
 mod claim;
 mod conditions;
 mod delegation;
+mod duplicates;
 mod duties;
 mod eligibility;
 mod erasure;

@@ -10,12 +10,12 @@ use governance::wire::privacy::ErasureBody;
 use serde::Deserialize;
 use service::System;
 use service::accounts::recovery;
-use service::directory::{erasure, members};
+use service::directory::{duplicates, erasure, members};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use super::answers::{Confirm, seek};
+use super::answers::{Confirm, Paging, seek};
 use super::extract::{Authenticated, Id, Json, Query};
 use super::problem::Problem;
 use crate::state::AppState;
@@ -26,6 +26,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(show, update))
         .routes(routes!(create_password_link))
         .routes(routes!(erase))
+        .routes(routes!(list_duplicates))
+        .routes(routes!(keep))
 }
 
 /// Filters of the list.
@@ -69,7 +71,8 @@ async fn show(
 /// Change a member
 ///
 /// Fields that you leave out stay as they are. Needs `members.manage`, and every permission that you give or take with
-/// an org role. Only owners can add or remove owners, and one active owner must remain.
+/// an org role. Only owners can add or remove owners, and one active owner must remain. Deactivating a member also deactivates
+/// their duplicates.
 #[utoipa::path(patch, path = "/members/{id}", tag = "Members", params(Confirm),
     responses((status = 200, description = "The changed member", body = MemberView)))]
 async fn update(
@@ -111,4 +114,34 @@ async fn erase(
     Json(body): Json<ErasureBody>,
 ) -> Result<Json<MemberView>, Problem> {
     Ok(Json(erasure::erase(&system, &caller, id, &body).await?))
+}
+
+/// List duplicate members
+///
+/// Active members who are the same person as the member in `duplicateOf`, sorted by name. They can't approve. Deactivate each,
+/// or keep it in the other's place. Needs `members.manage`.
+#[utoipa::path(get, path = "/duplicate-members", tag = "Members", params(Paging),
+    responses((status = 200, description = "One page of members", body = Page<MemberView>)))]
+async fn list_duplicates(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Query(paging): Query<Paging>,
+) -> Result<Json<Page<MemberView>>, Problem> {
+    paging.cut(duplicates::list(&system, &caller).await?, |member| member.id)
+}
+
+/// Keep a duplicate in the place of the other member
+///
+/// This member counts from now on, and is reactivated if need be. The person's other members are deactivated. Teams and org
+/// roles aren't moved. The answer is 409 for a member who is no duplicate, and if the provider deactivated the person. Needs
+/// `members.manage`, and the permissions of both members.
+#[utoipa::path(post, path = "/members/{id}/keep", tag = "Members", params(Confirm),
+    responses((status = 200, description = "The member", body = MemberView)))]
+async fn keep(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<MemberId>,
+    Query(Confirm { confirm }): Query<Confirm>,
+) -> Result<Json<MemberView>, Problem> {
+    Ok(Json(duplicates::keep(&system, &caller, id, confirm).await?))
 }

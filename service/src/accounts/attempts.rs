@@ -30,11 +30,18 @@ impl Default for LoginLimits {
 /// How many emails someone can have sent to one email address at once. After that, one every 10 minutes.
 const MAILS: NonZeroU32 = NonZeroU32::new(5).expect("it isn't zero");
 
+/// How many times more starts of single sign-on than logins an address can send. A whole office can share one address.
+const SIGN_ON_FACTOR: NonZeroU32 = NonZeroU32::new(10).expect("it isn't zero");
+
 /// The attempts of late.
 #[derive(Debug)]
 pub struct Attempts {
     accounts: Limiter<String>,
     addresses: Limiter<IpAddr>,
+    /// Starts of single sign-on. They guess nothing, but each stores a session.
+    sign_ons: Limiter<IpAddr>,
+    /// ID tokens of jobs that were refused.
+    jobs: Limiter<IpAddr>,
     mails: Limiter<String>,
     /// At second factors. Counted apart, so that someone without the password can't use them up.
     codes: Limiter<LoginId>,
@@ -50,14 +57,24 @@ impl Attempts {
         Self {
             accounts: Limiter::new(quota(30, limits.account), clock.clone()),
             addresses: Limiter::new(quota(2, limits.address), clock.clone()),
+            sign_ons: Limiter::new(Quota::per_minute(limits.address.saturating_mul(SIGN_ON_FACTOR)), clock.clone()),
+            jobs: Limiter::new(quota(2, limits.address), clock.clone()),
             mails: Limiter::new(quota(600, MAILS), clock.clone()),
             codes: Limiter::new(quota(30, limits.account), clock),
         }
     }
 
     /// Counts an attempt from an address.
-    pub(crate) fn from(&self, address: IpAddr) -> Result<(), Error> {
+    pub(super) fn from(&self, address: IpAddr) -> Result<(), Error> {
         self.addresses.count(&machine(address)).map_err(Error::TooMany)
+    }
+
+    pub(super) fn at_provider(&self, address: IpAddr) -> Result<(), Error> {
+        self.sign_ons.count(&machine(address)).map_err(Error::TooMany)
+    }
+
+    pub(crate) fn by_job(&self, address: IpAddr) -> Result<(), Error> {
+        self.jobs.count(&machine(address)).map_err(Error::TooMany)
     }
 
     /// Counts an attempt at an account, whether it exists or not.

@@ -8,10 +8,11 @@ pub use crate::store::logins::Account;
 
 use super::factors::Proof;
 use super::password;
+use super::providers::duplicates;
 use crate::store::account_links::{self, Link, Purpose};
 use crate::store::account_mails::{self, About, AccountMail};
 use crate::store::logins::Login;
-use crate::store::{Tx, events, logins, organizations};
+use crate::store::{Tx, events, facts, logins, organizations};
 use crate::{Caller, Error, System, input, secret};
 use chrono::TimeDelta;
 use governance::FieldErrors;
@@ -143,7 +144,8 @@ async fn standing(tx: &Tx, system: &System, login: LoginId, secret: &str) -> Res
 /// Verifies an address, which the login has from now on, in all its organizations. Its other links end. Gives the address.
 ///
 /// # Errors
-/// [`Error::NotFound`] as [`show`]; [`Error::Conflict`] where another login has the address by now.
+/// [`Error::NotFound`] as [`show`]; [`Error::Conflict`] where another login has the address by now, or a provider knows
+/// another member by it.
 pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
@@ -153,6 +155,12 @@ pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<Str
         logins::verify(&tx, login, now).await?;
     } else {
         change(&tx, system, &before, &email).await?;
+        for (organization, member, _) in logins::members(&tx, login).await? {
+            let (roster, person) = (facts::roster(&tx, organization).await?, duplicates::of_address(&email));
+            if !duplicates::unmarked(&tx, organization, &roster, member, person).await?.is_empty() {
+                return Err(Error::Conflict(t!(accounts.email_of_other_member).to_owned()));
+            }
+        }
     }
     account_links::delete_of(&tx, login).await?;
     tx.commit().await?;

@@ -4,7 +4,7 @@
 //! send it (deactivated, or without the permissions that it grants), it opens nothing.
 
 use super::founding::enrol;
-use super::providers::scim;
+use super::providers::{duplicates, scim};
 use super::{SignedIn, login, password};
 use crate::directory::grants;
 use crate::store::account_mails::{self, About};
@@ -67,6 +67,15 @@ async fn create_once(
     let roster = facts::roster(&tx, caller.organization).await?;
     let waiting = invitations::waiting(&tx, caller.organization, now).await?;
     let invitation = drafted(id, system, caller, body, &roster, &waiting)?;
+    let person = duplicates::of_address(&invitation.email);
+    if let Some(member) = duplicates::find(&tx, caller.organization, &roster, person).await?.first() {
+        let says = if member.active {
+            t!(accounts.invitee_has_other_address, name = member.name)
+        } else {
+            t!(accounts.invitee_is_deactivated, name = member.name)
+        };
+        return Err(Error::field("email", says));
+    }
     grants::check(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
     invitations::insert(&tx, &invitation, &hash).await?;
     let about = About::Invitation { organization: caller.organization, id };
@@ -217,7 +226,7 @@ pub async fn accept(system: &System, secret: &str, body: AcceptBody) -> Result<S
     Ok(SignedIn { login: login.id, organization })
 }
 
-/// The same for somebody who logged in with a provider, within the transaction that does so.
+/// The same for someone who logged in with a provider, within the transaction that does so. The provider verified `email`.
 ///
 /// # Errors
 /// [`Error::NotFound`] as [`show`]; [`Error::Conflict`] where the invitation is for another address, or the address is a
@@ -227,10 +236,11 @@ pub(super) async fn accept_with_provider(
     system: &System,
     secret: &str,
     login: &Login,
+    email: &str,
 ) -> Result<OrganizationId, Error> {
     let standing = standing(tx, system, secret, true).await?;
     let invited = &standing.0.email;
-    if *invited != login.email {
+    if *invited != login.email && invited != email {
         let says = t!(accounts.invitation_for_other, invited, email = login.email);
         return Err(Error::Conflict(says));
     }
@@ -248,11 +258,15 @@ async fn join(
     if roster.members().any(|member| member.email == login.email) {
         return Err(Error::Conflict(t!(accounts.already_member).to_owned()));
     }
+    let person = duplicates::of_login(tx, invitation.organization, login).await?;
+    if !duplicates::find(tx, invitation.organization, &roster, person).await?.is_empty() {
+        return Err(Error::Conflict(t!(accounts.member_under_other_address).to_owned()));
+    }
     // Roles and teams may have been deleted since.
     let roles = invitation.roles.iter().copied().filter(|id| roster.role(*id).is_some());
     let teams = invitation.teams.iter().copied().filter(|id| roster.team(*id).is_some());
     let member = enrol(tx, system, invitation.organization, login, name, roles, teams).await?;
-    scim::at_invitation(tx, invitation.organization, member, &login.email).await?;
+    scim::at_invitation(tx, invitation.organization, member, &invitation.email).await?;
     invitations::accept(tx, invitation.id, system.now()).await?;
     let (actor, subject) = (Actor::member(member), t!(subjects.member, name));
     events::tell_of(tx, system, invitation.organization, actor, subject, Happening::MemberJoined).await?;

@@ -39,6 +39,9 @@ pub(crate) async fn compose(tx: &Tx, system: &System, mail: &AccountMail) -> Res
         About::SecondFactor { title, did } => {
             AccountNews::SecondFactor { title: title.clone(), did: did.clone(), at: mail.created_at }
         }
+        About::ProviderLinked { provider } => {
+            AccountNews::ProviderLinked { provider: provider.clone(), at: mail.created_at }
+        }
         About::Invitation { organization, id } => {
             let Some(news) = invitations::mailed_link(tx, system, *organization, *id).await? else { return Ok(None) };
             news

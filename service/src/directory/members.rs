@@ -96,25 +96,53 @@ pub async fn update(
         return Err(Error::Conflict(t!(directory.member_unchangeable, name = before.name)));
     }
     let after = changed(before, body, &roster)?;
-    permitted(before, &after, &roster, caller)?;
+    if let Some(counted) = roster.duplicate_of(id).and_then(|id| roster.member(id))
+        && after.active
+        && !before.active
+    {
+        return Err(Error::field("active", t!(directory.duplicate_not_reactivated, email = counted.email)));
+    }
     Managed::of(&tx, system, caller.organization).await?.allows(before, &after, &roster)?;
-    impact::confirmed(&tx, system, caller, (&roster, &with(&after, &roster)), confirmed).await?;
-
-    members::update(&tx, id, &after.name, after.active).await?;
-    members::settle(&tx, before, &after).await?;
-    for happening in told(before, &after, &roster) {
-        events::tell(&tx, system, caller, t!(subjects.member, name = after.name), happening).await?;
-    }
-    if before.active && !after.active {
-        delegations::end_of_member(&tx, system, caller.organization, caller.actor(), id, &roster).await?;
-    } else if after.active && !before.active {
-        scim::removals::reactivated(&tx, id).await?;
-    }
-    ending::end_lost_sessions(&tx, system, caller.organization, caller.actor()).await?;
+    let changed = with(&after, &roster);
+    apply(&tx, system, caller, (&roster, &changed), confirmed).await?;
     let joined = members::joined(&tx, caller.organization).await?;
     let view = views::member(&after, &roster, joined.get(&id).copied().unwrap_or_default());
     tx.commit().await?;
     Ok(view)
+}
+
+/// Checks, writes and logs the change of each member who differs between two rosters.
+pub(super) async fn apply(
+    tx: &Tx,
+    system: &System,
+    caller: &Caller,
+    (roster, changed): (&Roster, &Roster),
+    confirmed: Option<Digest>,
+) -> Result<(), Error> {
+    let changes: Vec<_> = roster.members().zip(changed.members()).filter(|(before, after)| before != after).collect();
+    for (before, after) in &changes {
+        permitted(before, after, roster, caller)?;
+    }
+    let is_owner = |roster: &Roster, member: &Member| member.active && grants::is_owner(roster, member.id);
+    if let Some((owner, _)) = changes.iter().find(|(before, _)| is_owner(roster, before))
+        && !changed.members().any(|member| is_owner(changed, member))
+    {
+        return Err(Error::Conflict(t!(directory.last_owner, name = owner.name)));
+    }
+    impact::confirmed(tx, system, caller, (roster, changed), confirmed).await?;
+    for (before, after) in changes {
+        members::update(tx, after.id, &after.name, after.active).await?;
+        members::settle(tx, before, after).await?;
+        for happening in told(before, after, roster) {
+            events::tell(tx, system, caller, t!(subjects.member, name = after.name), happening).await?;
+        }
+        if before.active && !after.active {
+            delegations::end_of_member(tx, system, caller.organization, caller.actor(), after.id, roster).await?;
+        } else if after.active && !before.active {
+            scim::removals::reactivated(tx, after.id).await?;
+        }
+    }
+    ending::end_lost_sessions(tx, system, caller.organization, caller.actor()).await.map(drop)
 }
 
 /// What deactivating a member would make impossible, to be shown before it is done.
@@ -166,11 +194,14 @@ async fn around_deactivation(tx: &Tx, caller: &Caller, id: MemberId) -> Result<(
     Ok((before, after))
 }
 
-/// The roster with a member as they are to be.
+/// The roster with a member as they are to be. Deactivating them reaches their duplicates, too.
 fn with(after: &Member, roster: &Roster) -> Roster {
+    let is_deactivated = !after.active && roster.active(after.id).is_some();
     impact::with_members(roster, |member| {
         if member.id == after.id {
             member.clone_from(after);
+        } else if is_deactivated && roster.duplicate_of(member.id) == Some(after.id) {
+            member.active = false;
         }
     })
 }
@@ -199,14 +230,7 @@ fn permitted(before: &Member, after: &Member, roster: &Roster, caller: &Caller) 
     let withdrawn: BTreeSet<OrgRoleId> = before.roles.difference(&after.roles).copied().collect();
     let granted = &(&worth(after) - &worth(before)) | &given;
     let taken = &(&worth(before) - &worth(after)) | &withdrawn;
-    grants::check(roster, caller, &granted, &taken)?;
-
-    let owner = grants::owner(roster);
-    if grants::is_last_owner(roster, before.id) && owner.is_some_and(|owner| !worth(after).contains(&owner)) {
-        let says = t!(directory.last_owner, name = before.name);
-        return Err(Error::Conflict(says));
-    }
-    Ok(())
+    grants::check(roster, caller, &granted, &taken)
 }
 
 /// What there is to tell of a change.

@@ -17,6 +17,7 @@ pub(super) fn member(member: &Member, roster: &Roster, joined_at: Timestamp) -> 
         teams: by_name(member.teams.iter().map(|id| Ref::new(id.0, roster.team_name(*id)))),
         org_roles: by_name(member.roles.iter().map(|id| Ref::new(id.0, roster.role_name(*id)))),
         joined_at,
+        duplicate_of: roster.duplicate_of(member.id).map(|id| Ref::new(id.0, roster.member_name(id))),
     }
 }
 

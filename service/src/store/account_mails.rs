@@ -41,6 +41,10 @@ pub enum About {
         /// What someone did, as the audit log says it.
         did: String,
     },
+    /// Someone linked an account at this provider to the login.
+    ProviderLinked {
+        provider: String,
+    },
     Invitation {
         organization: OrganizationId,
         id: InvitationId,

@@ -175,6 +175,11 @@ pub async fn begin(
     erase_invitations(tx, organization, &person, now).await?;
     erase_tokens(tx, &person, now).await?;
     erase_jobs(tx, organization, &person).await?;
+    // Another member who is the same person would tell who they are.
+    for (duplicate, _) in roster.duplicates().filter(|(duplicate, counted)| [*duplicate, *counted].contains(&member.id))
+    {
+        super::members::set_duplicate_of(tx, duplicate, None).await?;
+    }
     erase_delegations(tx, member.id).await?;
     erase_sessions(tx, &person).await?;
     erase_settings(tx, member.id).await?;

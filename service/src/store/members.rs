@@ -41,6 +41,7 @@ pub async fn insert(tx: &Tx, joining: &Joining, now: Timestamp) -> Result<(), Er
         joined_at: Set(now),
         github_name: Set(None),
         gitlab_name: Set(None),
+        duplicate_of: Set(None),
     };
     row.insert(&**tx).await?;
     Ok(())
@@ -58,6 +59,16 @@ pub async fn set_name_at(tx: &Tx, id: MemberId, host: CodeHost, name: Option<&st
     let name = name.map(str::to_owned);
     members::Entity::update_many()
         .col_expr(column, Expr::value(name))
+        .filter(members::Column::Id.eq(id.0))
+        .exec(&**tx)
+        .await?;
+    Ok(())
+}
+
+/// Marks a member as the duplicate of another, or removes the mark. The other must be no duplicate.
+pub async fn set_duplicate_of(tx: &Tx, id: MemberId, counted: Option<MemberId>) -> Result<(), Error> {
+    members::Entity::update_many()
+        .col_expr(members::Column::DuplicateOf, Expr::value(counted.map(|counted| counted.0)))
         .filter(members::Column::Id.eq(id.0))
         .exec(&**tx)
         .await?;

@@ -18,7 +18,7 @@ pub struct Link {
     /// What the provider calls the account. It never gives it to another one.
     pub subject: String,
     pub login: LoginId,
-    /// The address there, when the account was last used.
+    /// The last address that the provider verified. Empty if it never verified one.
     pub email: String,
     /// The groups at that time; `None` where the provider sends none.
     pub groups: Option<BTreeSet<String>>,
@@ -47,14 +47,18 @@ pub async fn by_subject(tx: &Tx, issuer: &str, subject: &str) -> Result<Option<L
     query.one(&**tx).await?.map(of_row).transpose()
 }
 
-/// The account that last logged in with an address.
-///
-/// # Errors
-/// Only internal ones.
-pub async fn by_email(tx: &Tx, issuer: &str, email: &str) -> Result<Option<Link>, Error> {
-    use provider_links::Column as C;
-    let query = provider_links::Entity::find().filter(C::Issuer.eq(issuer)).filter(C::Email.eq(email));
-    query.order_by_desc(C::UsedAt).one(&**tx).await?.map(of_row).transpose()
+/// Returns the members of an organization who last logged in with one of these addresses, at any provider.
+pub async fn members_with(
+    tx: &Tx,
+    organization: OrganizationId,
+    addresses: impl IntoIterator<Item = &String>,
+) -> Result<Vec<MemberId>, Error> {
+    let links = provider_links::Entity::find().filter(provider_links::Column::Email.is_in(addresses));
+    let logins = links.select_only().column(provider_links::Column::LoginId).into_query();
+    let query = members::Entity::find()
+        .filter(members::Column::OrganizationId.eq(organization.0))
+        .filter(members::Column::LoginId.in_subquery(logins));
+    Ok(query.all(&**tx).await?.into_iter().map(|row| MemberId(row.id)).collect())
 }
 
 /// The accounts that belong to a login.
@@ -91,6 +95,12 @@ pub async fn link(tx: &Tx, link: &Link) -> Result<(), Error> {
 pub async fn unlink(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     let theirs = provider_links::Entity::delete_many().filter(provider_links::Column::LoginId.eq(login.0));
     Ok(theirs.exec(&**tx).await?.rows_affected > 0)
+}
+
+/// Removes the link of one account.
+pub async fn delete(tx: &Tx, link: &Link) -> Result<(), Error> {
+    provider_links::Entity::delete_by_id((link.issuer.clone(), link.subject.clone())).exec(&**tx).await?;
+    Ok(())
 }
 
 /// Notes what the provider said the last time.

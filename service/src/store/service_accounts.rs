@@ -41,6 +41,7 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, account: &Account) ->
         joined_at: Set(account.created_at),
         github_name: Set(None),
         gitlab_name: Set(None),
+        duplicate_of: Set(None),
     };
     row.insert(&**tx).await?;
     let row = service_accounts::ActiveModel {

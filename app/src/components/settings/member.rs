@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use words::view;
 
 use crate::components::accounts::VerifiedBadge;
-use crate::kit::{Avatar, Badge, Card, Cell, Chip, Fact, Facts, Glyph, Row};
+use crate::kit::{Avatar, Badge, Card, Cell, Chip, Fact, Facts, Glyph, Row, Tone};
 use crate::moment::Moment;
 
 /// Beside the name of a member who is deactivated.
@@ -33,6 +33,7 @@ pub fn MemberRow(member: MemberView) -> impl IntoView {
                         <div class="flex flex-wrap items-center gap-x-2 gap-y-0.5">
                             <a class="cell-title" href=format!("/settings/members/{}", member.id)>{member.name}</a>
                             <MemberState active=member.active />
+                            {member.duplicate_of.map(|_| view! { <Badge tone=Tone::Warn icon=Glyph::Copy>{t!(members.duplicate)}</Badge> })}
                         </div>
                         <p class="text-sm text-muted">{address(member.email)}</p>
                     </div>

@@ -3,6 +3,7 @@
 pub mod actions;
 mod aliases;
 mod destructive;
+mod duplicates;
 mod email;
 mod environment_fields;
 mod environments;
@@ -28,6 +29,7 @@ pub mod webhooks;
 
 pub use aliases::AliasesField;
 pub use destructive::{DangerCard, Destructive};
+pub use duplicates::{DuplicateCard, DuplicatesNotice};
 pub use email::{FailedMails, MailStatus};
 pub use environment_fields::{ENVIRONMENT_LABELS, EnvironmentFields};
 pub use environments::{EnvironmentChips, EnvironmentsCard};

@@ -126,6 +126,7 @@ mod tests {
             teams: Vec::new(),
             org_roles: Vec::new(),
             joined_at: governance::Timestamp::default(),
+            duplicate_of: None,
         };
         let service_accounts = vec![Ref::new(uuid::Uuid::from_u128(2), "Deployments")];
         let choices = Choices { members: vec![member], service_accounts, projects: Vec::new(), clusters: Vec::new() };

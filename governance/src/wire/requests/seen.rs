@@ -270,7 +270,8 @@ fn waiting<'a>(policy: &'a Policy, request: &'a Request, roster: &'a Roster) -> 
 
 /// How many [`waiting`] finds, without a look at each of them.
 fn count_waiting(policy: &Policy, request: &Request, roster: &Roster) -> usize {
-    let barred = request.requesters().iter().filter(|_| !policy.template.requester_can_approve);
+    let barred =
+        roster.counted_requesters(request.requesters()).iter().filter(|_| !policy.template.requester_can_approve);
     let left_out: BTreeSet<MemberId> = reviewers(policy, request).chain(barred).collect();
     let is_counted = |id: &&MemberId| eligibility(policy, **id, None, roster).holds();
     count_eligible(policy, roster) - left_out.iter().filter(is_counted).count()
@@ -290,13 +291,14 @@ fn uncounted(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Uncount
         Bar::Requester => t!(requests.bar_requester).to_owned(),
         Bar::MayNotReview => t!(requests.bar_cannot_review).to_owned(),
         Bar::Delegate => t!(requests.bar_in_person).to_owned(),
+        Bar::Duplicate => t!(requests.bar_duplicate).to_owned(),
         Bar::NotNamed => {
             let approvers =
                 policy.template.approvers_in_words(roster).unwrap_or_else(|| t!(requests.no_approvers).to_owned());
             t!(requests.bar_not_named, approvers)
         }
     };
-    let requesters = request.requesters();
+    let requesters = roster.counted_requesters(request.requesters());
     let barred = |approval: Approval| match approval.eligibility(policy, requesters, roster) {
         Eligibility::Eligible(_) => None,
         Eligibility::NotEligible(bar) => Some((approval, bar)),
@@ -307,6 +309,7 @@ fn uncounted(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Uncount
         let is_of_by = match bar {
             Bar::Inactive => roster.active(by).is_none(),
             Bar::Requester => requesters.contains(by),
+            Bar::Duplicate => roster.duplicate_of(by).is_some(),
             Bar::NotNamed | Bar::MayNotReview | Bar::Delegate => !approval.is_delegated(),
         };
         let reason = if is_of_by {

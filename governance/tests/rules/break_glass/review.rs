@@ -86,6 +86,12 @@ fn it_is_over_before_it_is_reviewed() {
 }
 
 #[test]
+fn a_duplicate_of_the_holder_does_not_review_it() {
+    let roster = facts().roster.with_duplicates([(BO, EL)]);
+    assert_eq!(deployments().reviewable(BO, false, &roster, end()), Err(Refusal::OwnSession));
+}
+
+#[test]
 fn it_is_reviewed_once() {
     let facts = facts();
     let again = deployments().review(BO, &account(true), true, &facts.roster, end());

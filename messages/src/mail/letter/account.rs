@@ -46,6 +46,11 @@ pub enum AccountNews {
         did: String,
         at: Timestamp,
     },
+    /// An account at a provider was linked to the reader's login.
+    ProviderLinked {
+        provider: String,
+        at: Timestamp,
+    },
     /// The link by which the reader joins an organization.
     Invitation {
         organization: String,
@@ -77,6 +82,7 @@ fn subject(news: &AccountNews) -> String {
         AccountNews::AddressChanged { .. } => t!(account_email.address_changed_subject),
         AccountNews::NewLogin { .. } => t!(account_email.new_login_subject),
         AccountNews::SecondFactor { title, .. } => return t!(account_email.second_factor_subject, title),
+        AccountNews::ProviderLinked { provider, .. } => return t!(account_email.linked_subject, provider),
         AccountNews::Invitation { organization, .. } => return t!(account_email.invitation_subject, organization),
     };
     subject.to_owned()
@@ -162,6 +168,15 @@ fn sheet(news: &AccountNews, public_url: &str) -> Sheet {
             facts: vec![(t!(account_email.when), instant_in_words(*at, Tz::UTC))],
             link: (t!(account_email.second_factor_button), page("/account#second-factor")),
             because: t!(account_email.second_factor_footer).to_owned(),
+            ..sheet
+        },
+        AccountNews::ProviderLinked { provider, at } => Sheet {
+            title: t!(account_email.linked_title).to_owned(),
+            says: t!(account_email.linked_text, provider = one_line(provider, LINE)),
+            why: Some(t!(account_email.linked_warning).to_owned()),
+            facts: vec![(t!(account_email.when), instant_in_words(*at, Tz::UTC))],
+            link: (t!(account_email.second_factor_button), page("/account#single-sign-on")),
+            because: t!(account_email.linked_footer).to_owned(),
             ..sheet
         },
         AccountNews::Invitation { organization, by, url } => {

@@ -21,6 +21,7 @@ fn all(text: &str) -> Vec<AccountNews> {
         AccountNews::AddressTaken,
         AccountNews::AddressChanged { to: text.into() },
         AccountNews::NewLogin { browser: text.into(), address: Ipv4Addr::LOCALHOST.into(), at: noon() },
+        AccountNews::ProviderLinked { provider: text.into(), at: noon() },
         AccountNews::SecondFactor { title: text.into(), did: text.into(), at: noon() },
         AccountNews::Invitation { organization: text.into(), by: Some(text.into()), url: url() },
         AccountNews::Invitation { organization: text.into(), by: None, url: url() },

@@ -82,3 +82,13 @@ async fn an_old_login_does_not_bring_back_the_groups_of_a_deleted_user() {
     scim.rules("", &gives_sre("sre")).await.expect(200);
     assert!(scim.held(FI, "teams").await.is_empty());
 }
+
+#[tokio::test]
+async fn a_joining_rule_follows_its_renamed_group() {
+    let scim = scim().await;
+    let group = scim.group("sre", &[]).await;
+    scim.rules("", &json!({ "joining": [{ "group": "sre", "orgRole": "member" }] })).await.expect(200);
+    scim.patch(&group, json!([{ "op": "replace", "path": "displayName", "value": "platform" }])).await.expect(200);
+    assert!(scim.log_in("gus", "gus@example.com", &["sre"]).await.is_err());
+    scim.log_in("fi", FI, &["platform"]).await.unwrap();
+}

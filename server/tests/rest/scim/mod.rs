@@ -1,5 +1,6 @@
 //! SCIM as a provider speaks it, and what becomes of members.
 
+mod duplicates;
 mod groups;
 mod people;
 mod protocol;

@@ -3,6 +3,8 @@
 //! | module | verbs |
 //! |---|---|
 //! | [`sign_in()`] | log in, linking the account to a login, or creating one where an organization lets people join |
+//! | [`link()`] | link an account to the login of someone who is logged in |
+//! | `duplicates` | keep each person to one member |
 //! | [`rules`] | who can join an organization by themselves, and what the groups of a provider give |
 //! | [`scim`] | a provider adds, changes and deactivates people, and says who is in which group |
 //! | [`Managed`] | what providers decide, so that no one changes it by hand |
@@ -13,7 +15,9 @@
 //! Which providers there are is a setting of the server. The server talks to them, and checks what they say; here, it is
 //! taken for true. The decisions are in [`governance::single_sign_on`].
 
+pub(super) mod duplicates;
 mod groups;
+mod link;
 pub mod login_link;
 mod managed;
 pub mod rules;
@@ -21,6 +25,7 @@ pub mod scim;
 mod sign_in;
 mod unlink;
 
+pub use link::link;
 pub use managed::Managed;
 pub use sign_in::{Identity, sign_in};
 pub use unlink::unlink;
@@ -65,16 +70,16 @@ pub struct Linked {
     pub provider: String,
     /// What stands for it in addresses.
     pub key: String,
-    /// The address there, and when the account was last used here.
+    /// The address there, which is empty unless the provider verified one, and when the account was last used here.
     pub account: Option<(String, Timestamp)>,
 }
 
-/// Counts an attempt to log in with a provider, from a network address.
+/// Counts the start of a login with a provider, from a network address.
 ///
 /// # Errors
 /// [`Error::TooMany`] attempts.
 pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
-    system.attempts().from(address)
+    system.attempts().at_provider(address)
 }
 
 /// Every provider, with the account that a login has there.

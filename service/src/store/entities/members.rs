@@ -15,6 +15,8 @@ pub struct Model {
     pub joined_at: DateTimeUtc,
     pub github_name: Option<String>,
     pub gitlab_name: Option<String>,
+    /// The member who is the same person, and counts in this one's place.
+    pub duplicate_of: Option<Uuid>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -39,6 +39,8 @@ pub(super) async fn roster(tx: &Tx, organization: OrganizationId) -> Result<Rost
 
     let accounts = service_accounts::read(tx, organization, &people).await?;
     let names: Vec<(CodeHost, String, MemberId)> = people.iter().flat_map(code_host_names).collect();
+    let duplicates: Vec<_> =
+        people.iter().filter_map(|row| Some((MemberId(row.id), MemberId(row.duplicate_of?)))).collect();
     // Service accounts have no login.
     let people = people.into_iter().filter(|row| row.login_id.is_some()).map(|row| Member {
         id: MemberId(row.id),
@@ -52,7 +54,7 @@ pub(super) async fn roster(tx: &Tx, organization: OrganizationId) -> Result<Rost
     let all_roles = roles.into_iter().map(role_of).collect::<Result<Vec<_>, _>>()?;
     let delegations = delegations::unended(tx, organization).await?.into_iter().filter(|unended| unended.started);
     let delegations = delegations.map(|unended| unended.delegation);
-    let roster = Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names);
+    let roster = Roster::new(people, all_teams, all_roles).with_pipelines(accounts, names).with_duplicates(duplicates);
     Ok(roster.with_delegations(delegations))
 }
 

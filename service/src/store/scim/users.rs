@@ -9,7 +9,7 @@ use crate::store::{CHUNK, Tx, json};
 use governance::ids::{LoginId, MemberId};
 use governance::names;
 use governance::scim::User;
-use sea_orm::sea_query::{IntoCondition, OnConflict};
+use sea_orm::sea_query::{Expr, ExprTrait, Func, IntoCondition, OnConflict};
 use sea_orm::{
     ColumnTrait, EntityTrait, IntoActiveModel, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
 };
@@ -52,6 +52,24 @@ pub async fn with_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result
 /// Only internal ones.
 pub async fn by_email(tx: &Tx, connection: Uuid, email: &str) -> Result<Option<StoredUser>, Error> {
     Ok(all(tx, connection, C::Email.eq(email)).await?.pop())
+}
+
+/// Returns the users who have an address as any of theirs. The one whose main address it is comes first.
+pub async fn with_address(tx: &Tx, connection: Uuid, address: &str) -> Result<Vec<StoredUser>, Error> {
+    // The other addresses are only in the JSON, so this reads every user. It runs only for people who have no user.
+    let in_json = Func::lower(Expr::col(C::Attributes)).like(format!("%{address}%"));
+    let mut found = all(tx, connection, C::Email.eq(address).or(in_json)).await?;
+    found.retain(|user| user.resource.attributes.addresses().contains(address));
+    found.sort_by_key(|user| user.resource.attributes.email() != address);
+    Ok(found)
+}
+
+/// Passes a member's users on to another member, at each connection where that one has none.
+pub async fn pass_on(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error> {
+    let taken = Entity::find().filter(C::MemberId.eq(to.0)).select_only().column(C::ConnectionId).into_query();
+    let update = Entity::update_many().col_expr(C::MemberId, Expr::value(to.0)).filter(C::MemberId.eq(from.0));
+    update.filter(C::ConnectionId.not_in_subquery(taken)).exec(&**tx).await?;
+    Ok(())
 }
 
 /// The user that stands for a member.

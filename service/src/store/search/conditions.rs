@@ -89,9 +89,13 @@ pub fn common(condition: impl IntoCondition) -> Expr {
 /// member's reach, and the member has not reviewed it. As a delegate, neither has anybody in the other's name.
 fn can_approve(approvable: &Approvable, now: Timestamp) -> Condition {
     let member = approvable.member.0;
-    let mut reached = within_reach(&[member], &approvable.others, &approvable.own);
+    let with_duplicates = |people: &[Uuid]| -> Vec<Uuid> {
+        let duplicates = approvable.duplicates.iter().filter(|(_, counted)| people.contains(&counted.0));
+        people.iter().copied().chain(duplicates.map(|(duplicate, _)| duplicate.0)).collect()
+    };
+    let mut reached = within_reach(&with_duplicates(&[member]), &approvable.others, &approvable.own);
     for Delegated { of, others, own } in &approvable.delegated {
-        let wanted = within_reach(&[member, of.0], others, own);
+        let wanted = within_reach(&with_duplicates(&[member, of.0]), others, own);
         reached = reached.add(Condition::all().add(wanted).add(probe(reviewed_for(of.0)).not()));
     }
     in_state(StateName::Pending, now).add(reached).add(probe(reviewed_by(member)).not())

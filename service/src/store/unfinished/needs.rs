@@ -63,7 +63,8 @@ impl All {
                 // Which other member opened it makes no difference.
                 let involved =
                     |id: MemberId| names.iter().chain(&request.reviews).any(|one| [one.of, one.by].contains(&id));
-                let alike = (&*request.awaits, &*request.reviews, request.requesters().filter(involved));
+                let requesters = roster.counted_requesters(request.requesters());
+                let alike = (&*request.awaits, &*request.reviews, requesters.filter(involved));
                 let answer = approvable.has(request, now) && *known.entry(alike).or_insert_with(|| needs(request));
                 let copy = Arc::make_mut(&mut answers);
                 copy.resize(self.slots, None);
@@ -96,7 +97,7 @@ impl All {
             Delegated { of, others, own }
         });
         let (others, own) = reach(member.into());
-        Approvable { member, others, own, delegated: delegated.collect() }
+        Approvable { member, others, own, delegated: delegated.collect(), duplicates: roster.duplicates().collect() }
     }
 }
 
@@ -111,6 +112,8 @@ pub struct Approvable {
     pub own: BTreeSet<Frozen>,
     /// The same for those whose delegate they are.
     pub delegated: Vec<Delegated>,
+    /// Each duplicate, with the member whose own requests theirs are.
+    pub duplicates: BTreeMap<MemberId, MemberId>,
 }
 
 /// The frozen policies under which a delegate can approve pending requests for one member.
@@ -136,8 +139,9 @@ impl Approvable {
     /// the member has not reviewed it. As a delegate, neither has anybody in the other's name.
     pub(crate) fn has(&self, request: &Unfinished, now: Timestamp) -> bool {
         let waits = |reach: &BTreeSet<Frozen>| request.awaits.iter().any(|frozen| reach.contains(frozen));
+        let counted_as = |id: MemberId| self.duplicates.get(&id).copied().unwrap_or(id);
         let reaches = |name: Approval, own: &BTreeSet<Frozen>, others: &BTreeSet<Frozen>| {
-            let is_own = request.requesters().iter().any(|id| [name.of, name.by].contains(&id));
+            let is_own = request.requesters().iter().any(|id| [name.of, name.by].contains(&counted_as(id)));
             waits(if is_own { own } else { others }) && name.is_free(request.reviews.iter().copied())
         };
         let delegated = |it: &Delegated| reaches(Approval { of: it.of, by: self.member }, &it.own, &it.others);

@@ -5,7 +5,7 @@ use governance::ids::MemberId;
 use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use governance::wire::directory::MemberView;
 use leptos::prelude::*;
-use service::directory::members;
+use service::directory::{duplicates, members};
 use words::view;
 
 use super::show::may_deactivate;
@@ -19,6 +19,8 @@ use crate::{Refused, form, page};
 struct Deactivation {
     viewer: Viewer,
     member: MemberView,
+    /// The addresses of their active duplicates.
+    duplicates: Vec<String>,
     /// What it would make impossible.
     impact: Impact,
     reopened: Vec<ReopenedRequest>,
@@ -44,11 +46,14 @@ async fn load() -> Result<Option<Deactivation>, Refused> {
     let impact = members::impact_of_deactivation(&system, &viewer.caller, id).await?;
     let reopened = members::reopened_by_deactivation(&system, &viewer.caller, id).await?;
     let expiring = members::expired_by_deactivation(&system, &viewer.caller, id).await?;
-    Ok(Some(Deactivation { viewer, member, impact, reopened, expiring }))
+    let duplicates = duplicates::list(&system, &viewer.caller).await?.into_iter();
+    let duplicates = duplicates.filter(|other| other.duplicate_of.as_ref().is_some_and(|counted| counted.id == id.0));
+    let duplicates = duplicates.map(|other| other.email).collect();
+    Ok(Some(Deactivation { viewer, member, duplicates, impact, reopened, expiring }))
 }
 
 fn body(deactivation: Deactivation) -> impl IntoView {
-    let Deactivation { viewer, member, impact, reopened, expiring } = deactivation;
+    let Deactivation { viewer, member, duplicates, impact, reopened, expiring } = deactivation;
     let posted = form::of::<DeactivateMember>();
     let errors = posted.problems(&[]);
     let outdated = posted.impact().is_some().then(|| {
@@ -65,6 +70,7 @@ fn body(deactivation: Deactivation) -> impl IntoView {
             <Card>
                 <Form action={form::action::<DeactivateMember>()}>
                     <p>{t!(members.deactivate_text)}</p>
+                    {(!duplicates.is_empty()).then(|| view! { <p>{t!(members.deactivates_duplicates, emails = duplicates.join(", "))}</p> })}
                     <input type="hidden" name="id" value=id />
                     <ForewarnedOf impact reopened expiring />
                     <FormFooter>

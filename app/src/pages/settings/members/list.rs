@@ -6,12 +6,12 @@ use governance::wire::directory::MemberView;
 use governance::wire::{Page, Ref};
 use leptos::prelude::*;
 use service::directory::members::Filter;
-use service::directory::{members, teams};
+use service::directory::{duplicates, members, teams};
 use service::page::Seek;
 use words::view;
 
 use crate::components::requests::visible::visible;
-use crate::components::settings::{MemberRow, Section, SettingsFrame};
+use crate::components::settings::{DuplicatesNotice, MemberRow, Section, SettingsFrame};
 use crate::kit::{
     ActiveFilter, Card, Choice, Column, EmptyState, FilterChips, FilterForm, Filters, Glyph, LinkButton, Select, Size,
     Table, Variant,
@@ -92,6 +92,8 @@ impl Wanted {
 struct Shown {
     viewer: Viewer,
     members: Page<MemberView>,
+    /// Empty unless the reader manages members.
+    duplicates: Vec<MemberView>,
     teams: Vec<Ref>,
     wanted: Wanted,
     /// Whether this is not the first page.
@@ -110,11 +112,16 @@ async fn load() -> Result<Shown, Refused> {
     let further = after.is_some();
     let members = members::find(&system, &viewer.caller, &wanted.filter(), &Seek { after, limit: None }).await?;
     let teams = teams::choices(&system, &viewer.caller).await?;
-    Ok(Shown { viewer, members, teams, wanted, further })
+    let duplicates = if viewer.may(Permission::MembersManage) {
+        duplicates::list(&system, &viewer.caller).await?
+    } else {
+        Vec::new()
+    };
+    Ok(Shown { viewer, members, duplicates, teams, wanted, further })
 }
 
 fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, members, teams, wanted, further } = shown;
+    let Shown { viewer, members, duplicates, teams, wanted, further } = shown;
     let actions = viewer.may(Permission::MembersManage).then(|| {
         view! { <LinkButton href="/settings/invitations" variant=Variant::Primary icon=Glyph::UserPlus>{t!(members.invite)}</LinkButton> }
     });
@@ -136,6 +143,7 @@ fn body(shown: Shown) -> impl IntoView {
     };
     view! {
         <SettingsFrame viewer section=Section::Members description=Section::Members.says() actions=actions.map(IntoAny::into_any)>
+            <DuplicatesNotice duplicates />
             <FilterForm parts=LIST>
                 <Filters label=t!(members.filters) search=t!(members.search) searched=wanted.value(field::TEXT)>
                     <Select name=field::TEAM label=t!(members.team_filter) blank=t!(members.any_team) choices=by_team selected=wanted.value(field::TEAM) />

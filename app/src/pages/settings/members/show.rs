@@ -17,8 +17,8 @@ use words::view;
 use crate::components::ShownOnce;
 use crate::components::accounts::DelegationTable;
 use crate::components::settings::{
-    ConfirmImpact, DangerCard, EraseCard, ManagedFields, MemberFacts, MemberState, MembershipFields, Section,
-    SettingsFrame,
+    ConfirmImpact, DangerCard, DuplicateCard, EraseCard, ManagedFields, MemberFacts, MemberState, MembershipFields,
+    Section, SettingsFrame,
 };
 use crate::form::Typed;
 use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, LinkButton, TextInput, Variant};
@@ -31,6 +31,8 @@ use crate::{Refused, form, page};
 struct Shown {
     viewer: Viewer,
     member: MemberView,
+    /// The member who counts in their place, if they are a duplicate.
+    counted: Option<MemberView>,
     /// Whether their email address is verified; absent where nothing can verify it.
     verified: Option<bool>,
     teams: Vec<Ref>,
@@ -59,9 +61,14 @@ async fn load() -> Result<Shown, Refused> {
     } else {
         Vec::new()
     };
+    let counted = match &member.duplicate_of {
+        Some(other) => Some(members::show(&system, &viewer.caller, other.id.into()).await?),
+        None => None,
+    };
     Ok(Shown {
         verified: (verified || verifiable).then_some(verified),
         member,
+        counted,
         managed: Managed::show_member(&system, &viewer.caller, id).await?,
         delegations,
         teams: teams::choices(&system, &viewer.caller).await?,
@@ -81,7 +88,7 @@ fn may_erase(viewer: &Viewer, member: &MemberView) -> bool {
 }
 
 fn body(shown: Shown) -> impl IntoView {
-    let Shown { viewer, member, verified, teams, roles, managed, delegations, moment } = shown;
+    let Shown { viewer, member, counted, verified, teams, roles, managed, delegations, moment } = shown;
     // Nothing about an erased person can change any more.
     let erased = is_erased(&member.email);
     let may = viewer.may(Permission::MembersManage) && !erased;
@@ -100,7 +107,10 @@ fn body(shown: Shown) -> impl IntoView {
         let text = t!(members.link_text, name = member.name);
         view! { <ShownOnce title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
     });
-    let activity = manages.then(|| view! { <ActivityCard member=member.clone() deactivated_by /> });
+    // A duplicate comes back only in the place of the other member.
+    let can_toggle = manages && (member.active || counted.is_none());
+    let duplicate = counted.map(|counted| view! { <DuplicateCard id=member.id.to_string() counted can_keep=may /> });
+    let activity = can_toggle.then(|| view! { <ActivityCard member=member.clone() deactivated_by /> });
     let own = (may && me.0 == member.id).then(|| {
         view! { <Card title=t!(members.deactivate_title)><p class="text-muted">{t!(members.deactivate_yourself)}</p></Card> }
     });
@@ -110,6 +120,7 @@ fn body(shown: Shown) -> impl IntoView {
             <ErrorSummary title=t!(members.delegation_not_ended) errors={form::of::<EndDelegation>().problems(&[])} />
             {link}
             <MemberFacts member verified moment />
+            {duplicate}
             {delegations}
             {edit}
             {password}

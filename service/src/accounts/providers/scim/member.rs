@@ -3,19 +3,21 @@
 //! A SCIM token belongs to one organization, and a login can belong to several. So the token proves nothing about a login: it
 //! verifies no email address, and never changes that of a login in use. Both wait until the person logs in with the provider.
 
-use crate::accounts::providers::Identity;
-use crate::accounts::providers::groups::{self, MemberSync};
-use crate::accounts::{email, is_verified};
+use super::removal::{deactivate, deactivate_person};
+use crate::accounts::email;
+use crate::accounts::providers::groups::MemberSync;
+use crate::accounts::providers::{Identity, duplicates};
 use crate::directory::grants;
 use crate::store::logins::Login;
 use crate::store::scim::connections::{self, Connection};
 use crate::store::scim::removals;
 use crate::store::scim::users::{self, StoredUser};
-use crate::store::{Tx, account_links, events, invitations, logins, members, providers, sessions, tokens};
-use crate::{Error, System, delegations};
+use crate::store::{Tx, account_links, events, facts, invitations, logins, members};
+use crate::{Error, System};
 use governance::Member;
 use governance::event::{Actor, Happening};
 use governance::ids::{MemberId, OrganizationId};
+use governance::people::Identifiers;
 use governance::scim::User;
 use std::collections::BTreeSet;
 
@@ -26,20 +28,24 @@ pub(super) async fn follow(sync: MemberSync<'_>, connection: &Connection, user: 
         correct_address(sync, user, &email).await?;
     }
     if user.member.is_none() {
-        user.member = member_with(sync, connection, &email).await?;
+        user.member = member_for(sync, connection, user).await?;
     }
     if user.member.is_none() && !user.active {
-        revoke_invitations(sync, &email).await?;
+        revoke_invitations(sync, &user.resource.attributes.addresses()).await?;
     } else if user.member.is_none() && logins::by_email(sync.tx, &email).await?.is_none() {
         // Someone with a login joins when the provider vouches for it: anyone can have made it.
         return join(sync, connection, user, None).await;
     }
     users::save(sync.tx, connection.id, user).await?;
     let Some(member) = user.member.and_then(|id| sync.roster.member(id)) else { return Ok(()) };
-    let member = rename(sync, member, &user.resource.attributes).await?;
     if !user.active {
-        return deactivate(sync, &member).await;
+        deactivate_person(sync, &rename(sync, member, &user.resource.attributes).await?).await?;
     }
+    let roster = &Box::pin(duplicates::merge(sync, member.id, None)).await?;
+    user.member = users::by_email(sync.tx, connection.id, &email).await?.and_then(|saved| saved.member);
+    let Some(member) = user.member.and_then(|id| roster.member(id)).filter(|_| user.active) else { return Ok(()) };
+    let sync = MemberSync { roster, ..sync };
+    let member = rename(sync, member, &user.resource.attributes).await?;
     let before = removals::edit(sync.tx, member.id, &connection.issuer, |theirs| theirs.deactivated = false).await?;
     let mut wanted = member.clone();
     if !member.active && before.deactivated && !removals::is_deactivated(sync.tx, member.id).await? {
@@ -72,7 +78,9 @@ pub(in crate::accounts::providers) async fn at_login(
         None => None,
     };
     let found = match own {
-        None => users::by_email(tx, connection.id, &identity.email).await?,
+        None if !identity.email.is_empty() => {
+            users::with_address(tx, connection.id, &identity.email).await?.into_iter().next()
+        }
         own => own,
     };
     let Some(mut user) = found else { return Ok(false) };
@@ -81,7 +89,9 @@ pub(in crate::accounts::providers) async fn at_login(
         return Ok(member.is_none());
     }
     if member.is_none() {
-        if user.active {
+        let person = duplicates::of_login(tx, sync.organization, login).await?;
+        let same = duplicates::find(tx, sync.organization, sync.roster, person).await?;
+        if user.active && same.iter().all(|other| !other.active) {
             Box::pin(join(sync, &connection, &mut user, Some(login.clone()))).await?;
         }
         return Ok(true);
@@ -98,7 +108,10 @@ pub(in crate::accounts::providers) async fn confirm_address(
     identity: &Identity,
     login: &Login,
 ) -> Result<(), Error> {
-    if login.email == identity.email || logins::by_email(tx, &identity.email).await?.is_some() {
+    if identity.email.is_empty()
+        || login.email == identity.email
+        || logins::by_email(tx, &identity.email).await?.is_some()
+    {
         return Ok(());
     }
     for (organization, member, _) in logins::members(tx, login.id).await? {
@@ -119,7 +132,7 @@ pub(in crate::accounts) async fn at_invitation(
     email: &str,
 ) -> Result<(), Error> {
     for connection in connections::of_organization(tx, organization).await? {
-        let Some(user) = users::by_email(tx, connection.id, email).await? else { continue };
+        let Some(user) = users::with_address(tx, connection.id, email).await?.into_iter().next() else { continue };
         if !user.active {
             return Err(Error::Conflict(t!(single_sign_on.deactivated_at_provider, email)));
         }
@@ -128,27 +141,42 @@ pub(in crate::accounts) async fn at_invitation(
     Ok(())
 }
 
-/// The member who has an address here, or else the active one who had it at their last login with the provider.
-async fn member_with(sync: MemberSync<'_>, connection: &Connection, email: &str) -> Result<Option<MemberId>, Error> {
+/// Returns the member who has the user's main address here, or else an active one who is known by any of its addresses. A
+/// deactivated member's old address can be someone else's by now.
+async fn member_for(
+    sync: MemberSync<'_>,
+    connection: &Connection,
+    user: &StoredUser,
+) -> Result<Option<MemberId>, Error> {
+    let email = user.resource.attributes.email();
     if let Some(member) = sync.roster.members().find(|member| member.email == email) {
         if users::of_member(sync.tx, connection.id, member.id).await?.is_some() {
             return Err(Error::Conflict(t!(single_sign_on.member_of_other_user, email)));
         }
         return Ok(Some(member.id));
     }
-    let Some(link) = providers::by_email(sync.tx, &connection.issuer, email).await? else { return Ok(None) };
-    let linked = providers::member(sync.tx, sync.organization, link.login).await?;
-    let Some(member) = linked.filter(|id| sync.roster.active(*id).is_some()) else { return Ok(None) };
-    Ok(users::of_member(sync.tx, connection.id, member).await?.is_none().then_some(member))
+    let person = Identifiers {
+        scim_addresses: user.resource.attributes.addresses(),
+        scim_users: [(connection.id, user.resource.id)].into(),
+        ..Identifiers::default()
+    };
+    for member in duplicates::find(sync.tx, sync.organization, sync.roster, person).await? {
+        if member.active && users::of_member(sync.tx, connection.id, member.id).await?.is_none() {
+            return Ok(Some(member.id));
+        }
+    }
+    Ok(None)
 }
 
-async fn revoke_invitations(sync: MemberSync<'_>, email: &str) -> Result<(), Error> {
+async fn revoke_invitations(sync: MemberSync<'_>, addresses: &BTreeSet<String>) -> Result<(), Error> {
     let MemberSync { tx, system, organization, .. } = sync;
     let waiting = invitations::waiting(tx, organization, system.now()).await?;
-    let Some(invitation) = waiting.into_iter().find(|invitation| invitation.email == email) else { return Ok(()) };
-    invitations::revoke(tx, invitation.id, system.now()).await?;
-    let subject = t!(subjects.invitation, email);
-    events::tell_of(tx, system, organization, Actor::System, subject, Happening::InvitationRevoked).await
+    for invitation in waiting.into_iter().filter(|invitation| addresses.contains(&invitation.email)) {
+        invitations::revoke(tx, invitation.id, system.now()).await?;
+        let subject = t!(subjects.invitation, email = invitation.email);
+        events::tell_of(tx, system, organization, Actor::System, subject, Happening::InvitationRevoked).await?;
+    }
+    Ok(())
 }
 
 /// Adds the member for a user, with a new login if there is none.
@@ -172,7 +200,10 @@ async fn join(
     user.member = Some(new.id);
     users::save(sync.tx, connection.id, user).await?;
     let roles = sync.roster.role(connection.role).map(|role| role.id).into_iter().collect();
-    sync.follow_groups(&new, &Member { roles, ..new.clone() }).await
+    sync.follow_groups(&new, &Member { roles, ..new.clone() }).await?;
+    // A deactivated member can have had one of the addresses.
+    let roster = &facts::roster(sync.tx, sync.organization).await?;
+    Box::pin(duplicates::merge(MemberSync { roster, ..sync }, new.id, None)).await.map(drop)
 }
 
 async fn rename(sync: MemberSync<'_>, member: &Member, user: &User) -> Result<Member, Error> {
@@ -190,10 +221,7 @@ async fn correct_address(sync: MemberSync<'_>, user: &mut StoredUser, email: &st
         return Ok(());
     }
     let login = logins::of_member(tx, member.id).await?;
-    if login.has_password()
-        || is_verified(tx, login.id).await?
-        || logins::is_elsewhere(tx, login.id, sync.organization).await?
-    {
+    if duplicates::is_in_use(tx, member.id).await? || logins::is_elsewhere(tx, login.id, sync.organization).await? {
         return Ok(());
     }
     if logins::by_email(tx, email).await?.is_some() {
@@ -202,57 +230,4 @@ async fn correct_address(sync: MemberSync<'_>, user: &mut StoredUser, email: &st
     }
     logins::change_email(tx, login.id, email, None).await?;
     sync.log_change(&member.name, t!(subjects.changed_email, before = member.email, after = email)).await
-}
-
-/// Takes from a member all that their groups gave.
-pub(super) async fn leave_groups(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
-    let mut known = groups::known(sync.tx, sync.organization, sync.provider, Some(member.id)).await?;
-    let Some(left) = known.remove(&member.id) else { return Ok(()) };
-    removals::edit(sync.tx, member.id, &sync.provider.issuer, |theirs| theirs.left_groups.extend(left)).await?;
-    sync.settle(member, &groups::applied(&sync.rules().await?, sync.provider, member, &BTreeSet::new())).await
-}
-
-/// Deactivates a member, and ends their delegations, API tokens and sessions for good.
-async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
-    let MemberSync { tx, system, organization, roster, .. } = sync;
-    let Member { id, name, .. } = member;
-    if grants::is_last_owner(roster, *id) {
-        let says = t!(single_sign_on.last_owner, name);
-        return Err(Error::field("active", says));
-    }
-    removals::edit(tx, *id, &sync.provider.issuer, |theirs| theirs.deactivated = true).await?;
-    if member.active {
-        members::update(tx, *id, name, false).await?;
-        sync.log_change(name, t!(single_sign_on.removed_access, name)).await?;
-        sync.log(name, Happening::MemberDeactivated).await?;
-        delegations::end_of_member(tx, system, organization, Actor::System, *id, roster).await?;
-    }
-    revoke_tokens(sync, *id).await?;
-    // A session is for all organizations of a login, and no longer opens this one.
-    let login = logins::of_member(tx, *id).await?.id;
-    if members::memberships(tx, login).await?.is_empty() {
-        sessions::delete_of(tx, login, None).await?;
-        account_links::delete_of(tx, login).await?;
-    }
-    Ok(())
-}
-
-/// Ends the sessions and API tokens of a member who can't be deactivated because they're the last owner, and logs the attempt.
-pub(super) async fn log_out_last_owner(sync: MemberSync<'_>, id: MemberId) -> Result<(), Error> {
-    let name = sync.roster.member_name(id);
-    let change = t!(single_sign_on.logged_out_last_owner, name);
-    sync.log_change(name, change).await?;
-    revoke_tokens(sync, id).await?;
-    let login = logins::of_member(sync.tx, id).await?.id;
-    sessions::delete_of(sync.tx, login, None).await
-}
-
-async fn revoke_tokens(sync: MemberSync<'_>, member: MemberId) -> Result<(), Error> {
-    let MemberSync { tx, system, organization, .. } = sync;
-    for token in tokens::usable_of(tx, organization, member, system.now()).await? {
-        tokens::revoke(tx, token.id, system.now()).await?;
-        let subject = t!(subjects.token, name = token.name);
-        events::tell_of(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
-    }
-    Ok(())
 }

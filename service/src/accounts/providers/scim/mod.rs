@@ -12,6 +12,7 @@
 mod connect;
 pub mod groups;
 mod member;
+mod removal;
 pub mod users;
 
 pub use crate::store::scim::{Lookup, Resource};
@@ -19,6 +20,7 @@ pub(super) use connect::views;
 pub use connect::{connect, disconnect};
 pub(in crate::accounts) use member::at_invitation;
 pub(super) use member::{at_login, confirm_address};
+pub(super) use removal::deactivate_duplicate;
 
 use super::Provider;
 use super::groups::MemberSync;

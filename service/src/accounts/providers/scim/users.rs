@@ -1,6 +1,6 @@
 //! The users of a provider.
 
-use super::{Change, Client, Lookup, Resource, member};
+use super::{Change, Client, Lookup, Resource, member, removal};
 use crate::directory::grants;
 use crate::store::scim::users::{self, StoredUser};
 use crate::{Error, System, input};
@@ -55,7 +55,7 @@ pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Er
     let mut user = StoredUser { active: false, ..load(&change, id).await? };
     let change = follow(change, &mut user).await?;
     if let Some(member) = user.member.and_then(|id| change.roster.member(id)) {
-        member::leave_groups(change.members(), member).await?;
+        removal::leave_groups(change.members(), member).await?;
     }
     users::delete(&change.tx, id).await?;
     change.commit().await
@@ -94,7 +94,7 @@ async fn follow<'a>(change: Change<'a>, user: &mut StoredUser) -> Result<Change<
     drop(change);
     if let Some(owner) = owner {
         let change = Change::begin(system, client).await?;
-        Box::pin(member::log_out_last_owner(change.members(), owner)).await?;
+        Box::pin(removal::log_out_last_owner(change.members(), owner)).await?;
         change.commit().await?;
     }
     Err(error)

@@ -1,0 +1,64 @@
+//! Members who are the same person as another member.
+
+use governance::wire::directory::MemberView;
+use leptos::prelude::*;
+use words::view;
+
+use super::ConfirmImpact;
+use crate::form::{self, Typed};
+use crate::kit::{Button, Card, ErrorSummary, Form, Notice, Tone};
+use crate::server_functions::members::KeepMember;
+
+/// Lists the duplicates who are still active.
+#[component]
+pub fn DuplicatesNotice(duplicates: Vec<MemberView>) -> impl IntoView {
+    let title = t!(members.duplicates_title, count = duplicates.len());
+    let item = |member: MemberView| {
+        let (href, other) = (format!("/settings/members/{}", member.id), member.duplicate_of?.name);
+        Some(view! {
+            <li>{rich!(members.duplicates_item, member = <a class="link" href=href>{member.email}</a>, other)}</li>
+        })
+    };
+    let items: Vec<_> = duplicates.into_iter().filter_map(item).collect();
+    (!items.is_empty()).then(|| {
+        view! {
+            <Notice tone=Tone::Warn title>
+                <p>{t!(members.duplicates_text)}</p>
+                <ul>{items}</ul>
+            </Notice>
+        }
+    })
+}
+
+/// Says whose duplicate a member is, and lets an admin keep this one instead.
+#[component]
+pub fn DuplicateCard(
+    id: String,
+    /// The member who counts in this one's place.
+    counted: MemberView,
+    /// Whether the reader manages members.
+    can_keep: bool,
+) -> impl IntoView {
+    let form = Typed::new(form::of::<KeepMember>());
+    let href = format!("/settings/members/{}", counted.id);
+    let explanation = t!(members.keep_text, email = counted.email);
+    let keep = can_keep.then(|| {
+        view! {
+            <Form action={form::action::<KeepMember>()}>
+                <ErrorSummary title=t!(members.not_kept) errors=form.problems(&[]) />
+                <input type="hidden" name="id" value=id />
+                <p class="text-muted">{explanation}</p>
+                <ConfirmImpact impact=form.impact() />
+                <div class="actions"><Button>{t!(members.keep)}</Button></div>
+            </Form>
+        }
+    });
+    view! {
+        <Card title=t!(members.duplicate_title)>
+            <div class="form">
+                <p>{rich!(members.duplicate_text, other = <a class="link" href=href>{counted.email}</a>)}</p>
+                {keep}
+            </div>
+        </Card>
+    }
+}

@@ -1,0 +1,81 @@
+//! Members who are the same person (docs/rules.md, section 5).
+//!
+//! Of such members, one counts. The others are its duplicates: they never approve, and their requests are its own.
+
+use super::{Requesters, Roster};
+use crate::ids::MemberId;
+use std::collections::{BTreeMap, BTreeSet};
+use uuid::Uuid;
+
+/// Everything by which providers know a member, or someone who is about to join. Addresses are in lower case.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Identifiers {
+    /// Their address here, and the verified ones of their last logins with providers. Those can be out of date.
+    pub addresses: BTreeSet<String>,
+    /// The addresses of their SCIM users, which providers keep up to date.
+    pub scim_addresses: BTreeSet<String>,
+    /// The subject of their linked account, by issuer.
+    pub subjects: BTreeMap<String, String>,
+    /// The id of their SCIM user, by connection.
+    pub scim_users: BTreeMap<Uuid, Uuid>,
+}
+
+impl Identifiers {
+    pub fn all_addresses(&self) -> impl Iterator<Item = &String> {
+        self.addresses.union(&self.scim_addresses)
+    }
+
+    /// Whether both share an address, and no provider tells them apart.
+    pub fn is_same_person(&self, other: &Self) -> bool {
+        other.shares_any(self.all_addresses()) && !self.is_other_person(other)
+    }
+
+    /// Whether a provider tells them apart. Two accounts aren't enough against SCIM: an account can be created anew.
+    pub fn is_other_person(&self, other: &Self) -> bool {
+        let joined_by_scim = other.shares_any(&self.scim_addresses) || self.shares_any(&other.scim_addresses);
+        differ(&self.scim_users, &other.scim_users) || differ(&self.subjects, &other.subjects) && !joined_by_scim
+    }
+
+    fn shares_any<'a>(&self, addresses: impl IntoIterator<Item = &'a String>) -> bool {
+        addresses.into_iter().any(|address| self.addresses.contains(address) || self.scim_addresses.contains(address))
+    }
+}
+
+fn differ<K: Ord, V: PartialEq>(one: &BTreeMap<K, V>, other: &BTreeMap<K, V>) -> bool {
+    one.iter().any(|(key, value)| other.get(key).is_some_and(|theirs| theirs != value))
+}
+
+impl Roster {
+    /// Returns the roster with these duplicates, each with the member who counts in their place.
+    #[must_use]
+    pub fn with_duplicates(mut self, duplicates: impl IntoIterator<Item = (MemberId, MemberId)>) -> Self {
+        self.everyone.duplicates = duplicates.into_iter().collect();
+        self
+    }
+
+    /// Returns every duplicate, active or not, with the member who counts in their place.
+    pub fn duplicates(&self) -> impl Iterator<Item = (MemberId, MemberId)> {
+        self.everyone.duplicates.iter().map(|(duplicate, counted)| (*duplicate, *counted))
+    }
+
+    /// Returns the member who counts in the place of a duplicate.
+    pub fn duplicate_of(&self, id: MemberId) -> Option<MemberId> {
+        self.everyone.duplicates.get(&id).copied()
+    }
+
+    /// Returns the member who counts for this person. For nearly everyone, that's `id`.
+    pub fn counted_as(&self, id: MemberId) -> MemberId {
+        self.duplicate_of(id).unwrap_or(id)
+    }
+
+    /// Returns all members who are this person, the one who counts first.
+    pub fn same_person(&self, id: MemberId) -> impl Iterator<Item = MemberId> {
+        let counted = self.counted_as(id);
+        [counted].into_iter().chain(self.duplicates().filter(move |(_, of)| *of == counted).map(|(id, _)| id))
+    }
+
+    /// Returns the requesters, each as the member who counts for them.
+    pub fn counted_requesters(&self, requesters: impl Into<Requesters>) -> Requesters {
+        requesters.into().map(|id| self.counted_as(id))
+    }
+}

@@ -1,0 +1,161 @@
+//! Keeps each person to one active member of an organization.
+//!
+//! A new member is refused if providers know them as an existing one ([`find`]). But a provider can also show later that two
+//! members are one person. Then one of them stays, and the other is deactivated as its duplicate ([`merge`]).
+
+use super::groups::MemberSync;
+use super::scim;
+use crate::Error;
+use crate::accounts::is_verified;
+use crate::directory::grants;
+use crate::store::logins::Login;
+use crate::store::scim::{connections, users};
+use crate::store::{Tx, facts, logins, members, providers};
+use governance::ids::{MemberId, OrganizationId};
+use governance::people::{Identifiers, Member, Roster};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// Returns the identifiers of a login, which needn't be a member yet.
+pub(in crate::accounts) async fn of_login(
+    tx: &Tx,
+    organization: OrganizationId,
+    login: &Login,
+) -> Result<Identifiers, Error> {
+    let mut known = of_address(&login.email);
+    for link in providers::of_login(tx, login.id).await? {
+        known.addresses.extend(Some(link.email).filter(|email| !email.is_empty()));
+        known.subjects.insert(link.issuer, link.subject);
+    }
+    let Some(member) = providers::member(tx, organization, login.id).await? else { return Ok(known) };
+    for connection in connections::of_organization(tx, organization).await? {
+        if let Some(user) = users::of_member(tx, connection.id, member).await? {
+            known.scim_addresses.extend(user.resource.attributes.addresses());
+            known.scim_users.insert(connection.id, user.resource.id);
+        }
+    }
+    Ok(known)
+}
+
+pub(in crate::accounts) fn of_address(email: &str) -> Identifiers {
+    Identifiers { addresses: BTreeSet::from([email.to_owned()]), ..Identifiers::default() }
+}
+
+pub(super) async fn of_member(tx: &Tx, organization: OrganizationId, member: MemberId) -> Result<Identifiers, Error> {
+    of_login(tx, organization, &logins::of_member(tx, member).await?).await
+}
+
+/// Returns the members who are the person with these identifiers, the active ones first.
+pub(in crate::accounts) async fn find<'a>(
+    tx: &Tx,
+    organization: OrganizationId,
+    roster: &'a Roster,
+    mut person: Identifiers,
+) -> Result<Vec<&'a Member>, Error> {
+    let mut candidates = BTreeSet::new();
+    let addresses: Vec<String> = person.all_addresses().cloned().collect();
+    for connection in connections::of_organization(tx, organization).await? {
+        for address in addresses.iter().filter(|_| !person.scim_users.contains_key(&connection.id)) {
+            for user in users::with_address(tx, connection.id, address).await? {
+                match user.member {
+                    Some(member) => candidates.extend([member]),
+                    None => person.scim_addresses.extend(user.resource.attributes.addresses()),
+                }
+            }
+        }
+    }
+    let addresses: BTreeSet<&String> = person.all_addresses().collect();
+    candidates.extend(roster.members().filter(|member| addresses.contains(&member.email)).map(|member| member.id));
+    candidates.extend(providers::members_with(tx, organization, addresses).await?);
+    let mut found = Vec::new();
+    for member in candidates.into_iter().filter_map(|id| roster.member(id)) {
+        if person.is_same_person(&of_member(tx, organization, member.id).await?) {
+            found.push(member);
+        }
+    }
+    found.sort_by_key(|member| !member.active);
+    Ok(found)
+}
+
+/// Returns the other members who are the person with these identifiers, unless they are marked as one with `member`.
+pub(in crate::accounts) async fn unmarked<'a>(
+    tx: &Tx,
+    organization: OrganizationId,
+    roster: &'a Roster,
+    member: MemberId,
+    person: Identifiers,
+) -> Result<Vec<&'a Member>, Error> {
+    let mut found = find(tx, organization, roster, person).await?;
+    found.retain(|other| roster.counted_as(other.id) != roster.counted_as(member));
+    Ok(found)
+}
+
+/// Whether anyone ever got into the member's account. SCIM creates members before their first login.
+pub(super) async fn is_in_use(tx: &Tx, member: MemberId) -> Result<bool, Error> {
+    let login = logins::of_member(tx, member).await?;
+    Ok(login.has_password() || is_verified(tx, login.id).await? || !providers::of_login(tx, login.id).await?.is_empty())
+}
+
+/// Brings the marks of a member up to date, after a provider said something about them. `also` is known to be the same person,
+/// whatever the addresses. Returns the roster as it is then.
+pub(super) async fn merge(sync: MemberSync<'_>, member: MemberId, also: Option<MemberId>) -> Result<Roster, Error> {
+    let MemberSync { tx, organization, .. } = sync;
+    let person = of_member(tx, organization, member).await?;
+    let roster = &unmark_other_people(sync, member, &person).await?;
+    let others = unmarked(tx, organization, roster, member, person).await?;
+    let same = others.iter().map(|other| other.id).chain(also).chain([member]);
+    let counted: BTreeSet<MemberId> = same.map(|id| roster.counted_as(id)).collect();
+    let kept = choose(sync, roster, &counted).await?;
+    for duplicate in counted.iter().flat_map(|id| roster.same_person(*id)).filter(|id| *id != kept) {
+        users::pass_on(tx, duplicate, kept).await?;
+        if roster.counted_as(duplicate) != kept {
+            mark(sync, duplicate, kept).await?;
+        }
+    }
+    if counted.len() == 1 { Ok(roster.clone()) } else { facts::roster(tx, organization).await }
+}
+
+/// Removes the marks between a member and those whom a provider tells apart from them by now.
+async fn unmark_other_people(sync: MemberSync<'_>, member: MemberId, person: &Identifiers) -> Result<Roster, Error> {
+    let MemberSync { tx, organization, roster, .. } = sync;
+    for (duplicate, counted) in
+        roster.duplicates().filter(|(duplicate, counted)| [*duplicate, *counted].contains(&member))
+    {
+        let other = if duplicate == member { counted } else { duplicate };
+        if person.is_other_person(&of_member(tx, organization, other).await?) {
+            members::set_duplicate_of(tx, duplicate, None).await?;
+            let change =
+                t!(single_sign_on.other_people, one = email(roster, duplicate), other = email(roster, counted));
+            sync.log_change(roster.member_name(duplicate), change).await?;
+        }
+    }
+    facts::roster(tx, organization).await
+}
+
+/// Chooses the member who stays: one who is active, an owner, linked, in use, managed, and the oldest, in this order.
+async fn choose(sync: MemberSync<'_>, roster: &Roster, members: &BTreeSet<MemberId>) -> Result<MemberId, Error> {
+    if let [only] = Vec::from_iter(members)[..] {
+        return Ok(*only);
+    }
+    let mut ranked = Vec::new();
+    for &id in members {
+        let known = of_member(sync.tx, sync.organization, id).await?;
+        let (linked, managed) = (!known.subjects.is_empty(), !known.scim_users.is_empty());
+        let in_use = is_in_use(sync.tx, id).await?;
+        ranked
+            .push((Reverse([roster.active(id).is_some(), grants::is_owner(roster, id), linked, in_use, managed]), id));
+    }
+    ranked.into_iter().min().map(|(_, id)| id).ok_or(Error::NotFound(t!(errors.member)))
+}
+
+async fn mark(sync: MemberSync<'_>, duplicate: MemberId, kept: MemberId) -> Result<(), Error> {
+    let roster = sync.roster;
+    members::set_duplicate_of(sync.tx, duplicate, Some(kept)).await?;
+    let change = t!(single_sign_on.same_person, duplicate = email(roster, duplicate), kept = email(roster, kept));
+    sync.log_change(roster.member_name(duplicate), change).await?;
+    scim::deactivate_duplicate(sync, duplicate).await
+}
+
+fn email(roster: &Roster, member: MemberId) -> &str {
+    roster.member(member).map_or("", |member| &member.email)
+}

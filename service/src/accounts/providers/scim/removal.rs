@@ -1,0 +1,93 @@
+//! Takes access away from a member whom the provider deactivated or deleted.
+
+use crate::accounts::providers::duplicates;
+use crate::accounts::providers::groups::{self, MemberSync};
+use crate::directory::grants;
+use crate::store::scim::removals;
+use crate::store::{account_links, events, facts, logins, members, sessions, tokens};
+use crate::{Error, delegations};
+use governance::Member;
+use governance::event::{Actor, Happening};
+use governance::ids::MemberId;
+use std::collections::BTreeSet;
+
+/// Deactivates a member, and every other member who is the same person.
+pub(super) async fn deactivate_person(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
+    let MemberSync { tx, organization, roster, .. } = sync;
+    deactivate(sync, member).await?;
+    let person = duplicates::of_member(tx, organization, member.id).await?;
+    let found = duplicates::find(tx, organization, roster, person).await?.into_iter().map(|other| other.id);
+    let same: BTreeSet<MemberId> = found.chain([member.id]).flat_map(|id| roster.same_person(id)).collect();
+    for other in same.into_iter().filter(|id| *id != member.id) {
+        deactivate_duplicate(sync, other).await?;
+    }
+    Ok(())
+}
+
+/// Deactivates a member because of another one. The last owner is only logged out, so that they hold up nothing.
+pub(in crate::accounts::providers) async fn deactivate_duplicate(
+    sync: MemberSync<'_>,
+    id: MemberId,
+) -> Result<(), Error> {
+    // An owner can have been deactivated a moment ago.
+    let roster = &facts::roster(sync.tx, sync.organization).await?;
+    let sync = MemberSync { roster, ..sync };
+    match roster.active(id) {
+        Some(_) if grants::is_last_owner(roster, id) => log_out_last_owner(sync, id).await,
+        Some(member) => deactivate(sync, member).await,
+        None => Ok(()),
+    }
+}
+
+/// Takes from a member all that their groups gave.
+pub(super) async fn leave_groups(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
+    let mut known = groups::known(sync.tx, sync.organization, sync.provider, Some(member.id)).await?;
+    let Some(left) = known.remove(&member.id) else { return Ok(()) };
+    removals::edit(sync.tx, member.id, &sync.provider.issuer, |theirs| theirs.left_groups.extend(left)).await?;
+    sync.settle(member, &groups::applied(&sync.rules().await?, sync.provider, member, &BTreeSet::new())).await
+}
+
+/// Deactivates a member, and ends their delegations, API tokens and sessions for good.
+pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
+    let MemberSync { tx, system, organization, roster, .. } = sync;
+    let Member { id, name, .. } = member;
+    if grants::is_last_owner(roster, *id) {
+        let says = t!(single_sign_on.last_owner, name);
+        return Err(Error::field("active", says));
+    }
+    removals::edit(tx, *id, &sync.provider.issuer, |theirs| theirs.deactivated = true).await?;
+    if member.active {
+        members::update(tx, *id, name, false).await?;
+        sync.log_change(name, t!(single_sign_on.removed_access, name)).await?;
+        sync.log(name, Happening::MemberDeactivated).await?;
+        delegations::end_of_member(tx, system, organization, Actor::System, *id, roster).await?;
+    }
+    revoke_tokens(sync, *id).await?;
+    // A session is for all organizations of a login, and no longer opens this one.
+    let login = logins::of_member(tx, *id).await?.id;
+    if members::memberships(tx, login).await?.is_empty() {
+        sessions::delete_of(tx, login, None).await?;
+        account_links::delete_of(tx, login).await?;
+    }
+    Ok(())
+}
+
+/// Ends the sessions and API tokens of a member who can't be deactivated because they're the last owner, and logs the attempt.
+pub(super) async fn log_out_last_owner(sync: MemberSync<'_>, id: MemberId) -> Result<(), Error> {
+    let name = sync.roster.member_name(id);
+    let change = t!(single_sign_on.logged_out_last_owner, name);
+    sync.log_change(name, change).await?;
+    revoke_tokens(sync, id).await?;
+    let login = logins::of_member(sync.tx, id).await?.id;
+    sessions::delete_of(sync.tx, login, None).await
+}
+
+async fn revoke_tokens(sync: MemberSync<'_>, member: MemberId) -> Result<(), Error> {
+    let MemberSync { tx, system, organization, .. } = sync;
+    for token in tokens::usable_of(tx, organization, member, system.now()).await? {
+        tokens::revoke(tx, token.id, system.now()).await?;
+        let subject = t!(subjects.token, name = token.name);
+        events::tell_of(tx, system, organization, Actor::System, subject, Happening::TokenRevoked).await?;
+    }
+    Ok(())
+}

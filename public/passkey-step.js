@@ -78,33 +78,39 @@ class PasskeyStep extends HTMLElement {
  * @returns {Promise<{ answer?: object, problem?: string }>}
  */
 async function answered(action, creates, words) {
+  let needsPin = false;
   try {
     const response = await fetch(action, { method: "POST", body: new URLSearchParams(), headers: { accept: "application/json" } });
     const options = await response.json();
     if (!response.ok) return { problem: options.message };
     if (options === null || !window.PublicKeyCredential) return { problem: words.saysUnavailable };
     const publicKey = decoded(options);
+    needsPin = options.userVerification === "required";
     const found = await (creates ? navigator.credentials.create({ publicKey }) : navigator.credentials.get({ publicKey }));
-    if (!(found instanceof PublicKeyCredential)) return { problem: words.saysNone };
-    return { answer: encoded(found) };
+    if (!found) return { problem: words.saysNone };
+    return { answer: encoded(/** @type {PublicKeyCredential} */ (found), creates) };
   } catch (error) {
-    return { problem: reason(error, words) };
+    return { problem: reason(error, words, needsPin) };
   }
 }
 
-/** @param {unknown} error @param {DOMStringMap} words */
-function reason(error, words) {
+/** @param {unknown} error @param {DOMStringMap} words @param {boolean} needsPin */
+function reason(error, words, needsPin) {
   const name = error instanceof Error || error instanceof DOMException ? error.name : "";
   if (name === "InvalidStateError") return words.saysExists;
   if (name === "SecurityError") return words.saysWrongHost;
-  if (name === "NotAllowedError" || name === "AbortError") return words.saysCancelled;
+  if (name === "NotAllowedError" || name === "AbortError") return needsPin ? words.saysNeedsPin : words.saysCancelled;
   return words.saysFailed;
 }
 
-/** @param {PublicKeyCredential} credential */
-function encoded({ rawId, response }) {
-  if (response instanceof AuthenticatorAttestationResponse) {
-    return { id: text(rawId), clientData: text(response.clientDataJSON), authenticatorData: text(response.getAuthenticatorData()) };
+/**
+ * Password managers answer with plain objects, so this relies on no class and no method.
+ * @param {PublicKeyCredential} credential @param {boolean} creates
+ */
+function encoded({ rawId, response }, creates) {
+  if (creates) {
+    const { clientDataJSON, attestationObject } = /** @type {AuthenticatorAttestationResponse} */ (response);
+    return { id: text(rawId), clientData: text(clientDataJSON), attestationObject: text(attestationObject) };
   }
   const { clientDataJSON, authenticatorData, signature, userHandle } = /** @type {AuthenticatorAssertionResponse} */ (response);
   const user = userHandle && userHandle.byteLength > 0 ? text(userHandle) : undefined;

@@ -32,11 +32,30 @@ export class AuthenticatorApp {
   }
 }
 
-/** Gives a page a passkey provider that agrees to everything, as a fingerprint would. */
-export async function providePasskeys(page: Page) {
+/** Gives a page a passkey provider that agrees to everything, as a fingerprint would. Or a security key without a PIN. */
+export async function providePasskeys(page: Page, { verifies = true } = {}) {
   const browser = await page.context().newCDPSession(page);
   await browser.send("WebAuthn.enable");
   await browser.send("WebAuthn.addVirtualAuthenticator", {
-    options: { protocol: "ctap2", transport: "internal", hasResidentKey: true, hasUserVerification: true, isUserVerified: true, automaticPresenceSimulation: true },
+    options: {
+      protocol: "ctap2",
+      transport: verifies ? "internal" : "usb",
+      hasResidentKey: verifies,
+      hasUserVerification: verifies,
+      isUserVerified: verifies,
+      automaticPresenceSimulation: true,
+    },
+  });
+}
+
+/** Makes new passkeys come as plain objects without methods, as they do from some password managers. */
+export async function answerAsPasswordManager(page: Page) {
+  await page.addInitScript(() => {
+    const create = navigator.credentials.create.bind(navigator.credentials);
+    navigator.credentials.create = async (options) => {
+      const { id, rawId, type, response } = (await create(options)) as PublicKeyCredential;
+      const { clientDataJSON, attestationObject } = response as AuthenticatorAttestationResponse;
+      return { id, rawId, type, response: { clientDataJSON, attestationObject } };
+    };
   });
 }

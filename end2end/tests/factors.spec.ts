@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { expect, signIn, test } from "../fixtures";
 import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { AuthenticatorApp, providePasskeys } from "../support/authenticator";
+import { answerAsPasswordManager, AuthenticatorApp, providePasskeys } from "../support/authenticator";
 import { card, choices, expectError, expectNotice, field, main } from "../support/parts";
 import { FOUNDED, OWNER } from "../support/server";
 
@@ -175,6 +175,7 @@ test.describe("passkeys", () => {
     const { id, number } = await rest.post("/requests", deploy());
     const bo = await join({ name: "Bo" });
     await providePasskeys(bo);
+    await answerAsPasswordManager(bo);
     await visit(bo, "/account");
     await axe(bo);
     await field(bo, "Name of the passkey").fill("Laptop");
@@ -202,5 +203,28 @@ test.describe("passkeys", () => {
     await card(bo, "Your review").getByRole("button", { name: "Approve" }).click();
     await expectNotice(bo, `You approved #${number}`);
     expect((await rest.get(`/requests/${id}`)).reviews).toMatchObject([{ confirmed: "passkey" }]);
+  });
+
+  test("a key without a PIN is a second step, and confirms no approval", async ({ rest, join, visit, axe }) => {
+    await api(rest);
+    await gate(rest, CONFIRMED, { environment: "api/production" });
+    const { id } = await rest.post("/requests", deploy());
+    const bo = await join({ name: "Bo" });
+    await providePasskeys(bo, { verifies: false });
+    await visit(bo, "/account");
+    await bo.getByRole("button", { name: "Add passkey" }).click();
+    await recoveryCodes(bo);
+    await visit(bo, "/account");
+    await expect(card(bo, "Passkeys and authenticator apps")).toContainText("This key can't confirm approvals");
+    await axe(bo);
+
+    await logOut(bo);
+    await enterPassword(bo, BO);
+    await bo.getByRole("button", { name: "Continue" }).click();
+    await expect(bo.getByRole("button", { name: /Account of/ })).toBeVisible();
+    await visit(bo, `/approvals/${id}`);
+    await card(bo, "Your review").getByRole("button", { name: "Approve" }).click();
+    await expect(main(bo)).toContainText("no passkey found that checks your fingerprint, face or PIN");
+    expect((await rest.get(`/requests/${id}`)).reviews).toEqual([]);
   });
 });

@@ -18,6 +18,7 @@ mod manual;
 mod operation;
 mod outages;
 mod outgoing;
+mod passkeys;
 mod payload;
 mod pipelines;
 mod released;

@@ -182,6 +182,7 @@ async fn who_has_a_provider_and_no_password_gets_in_with_the_provider_alone() {
     let fi = sign_in(system, identity("fi@example.com", &[]), None).await.unwrap().login;
 
     let (mut passkey, challenge) = (Passkey::new(), factors::challenge());
+    passkey.owner = Some(fi);
     let made = passkey.created(&challenge);
     let proof = Some(Proof { at: system.now(), by: None });
     factors::add_passkey(system, fi, proof, "", (&challenge, &made)).await.unwrap();
@@ -282,6 +283,7 @@ async fn a_passkey_alone_leads_nobody_around_their_provider() {
     let (made, proof) = (passkey.created(&challenge), Proof { at: system.now(), by: None });
     factors::add_passkey(system, fi, Some(proof), "", (&challenge, &made)).await.unwrap();
 
+    passkey.owner = Some(fi);
     let signed = passkey.signed(&challenge);
     let alone = factors::log_in(system, (&challenge, &signed), HERE).await;
     assert_eq!(field(alone, "passkey"), "isn't enough for your account. Log in with Okta");
@@ -475,4 +477,23 @@ async fn an_owner_gets_in_by_a_link_that_works_once() {
     let late = login_link::create(system, "di@example.com").await.unwrap();
     world.clock.advance(TimeDelta::minutes(30));
     assert_eq!(no(login_link::check(system, secret(&late)).await), "login link not found");
+}
+
+#[tokio::test]
+async fn a_link_is_mailed_and_its_unverified_address_counts_for_nothing() {
+    let (mut world, cast) = world_with_okta().await;
+    world.system = world.system.with_mail("Countersign <countersign@example.com>");
+    let system = &world.system;
+    let cy = login::login(system, "cy@example.com", &password(PASSWORD), HERE).await.unwrap().login;
+    let claimed = Identity { is_verified: false, ..identity("boss@example.com", &[]) };
+    providers::link(system, cy, &claimed, Some(Proof { at: system.now(), by: None })).await.unwrap();
+    let mails = sending::take(system).await.unwrap();
+    let linked = |subject: &str| subject == "Okta was linked to your Countersign account";
+    assert!(mails.iter().any(|mail| mail.to_address == "cy@example.com" && linked(&mail.letter.subject)));
+    assert!(!has_login(&world, &cast, "boss@example.com").await, "the address is free to be invited");
+
+    // Whoever made the login can't keep a way in when the owner of its address takes it over.
+    let system = &system.clone().without_passwords();
+    assert_eq!(sign_in(system, identity("cy@example.com", &[]), None).await.unwrap().login, cy);
+    assert!(sign_in(system, claimed, None).await.is_err());
 }

@@ -17,6 +17,8 @@ use super::{Visit, Who};
 const PROOF: &str = "proof";
 /// Where it keeps that they used a second factor or a recovery code since they logged in.
 const SECOND_FACTOR: &str = "second-factor";
+/// Where it keeps when they typed their password, here or at their provider, until the second step.
+const FIRST_STEP: &str = "first-step";
 /// Where it keeps what a passkey is to sign.
 const CHALLENGE: &str = "challenge";
 /// Where it keeps the secret of an authenticator app that is being added.
@@ -70,6 +72,10 @@ impl Visit {
         self.keep(Self::SECOND_STEP, (signed_in.login, signed_in.organization)).await
     }
 
+    pub(super) async fn note_first_step(&self, at: Timestamp) -> Result<(), Error> {
+        self.session().insert(FIRST_STEP, at).await.map_err(Error::internal)
+    }
+
     /// Whose log-in waits, by what stands at [`Visit::SECOND_STEP`] in a session.
     pub fn awaits(waiting: &Value) -> Option<LoginId> {
         let waiting = Since::<(LoginId, OrganizationId)>::deserialize(waiting).ok()?;
@@ -96,7 +102,13 @@ impl Visit {
         let confirmation = factors::prove(self.system(), signed_in.login, answer(given, &challenge)).await?;
         // Who came from a provider can end their session there, too.
         let provider: Option<Value> = self.session().get(Self::PROVIDER).await.map_err(Error::internal)?;
-        self.enter(signed_in, Some(self.proof_by(confirmation))).await?;
+        let proof = if confirmation.is_none() && !given.passkey.is_empty() {
+            // Anyone can touch a key. Only the first step says who is there.
+            self.session().get(FIRST_STEP).await.map_err(Error::internal)?.map(|at| Proof { at, by: None })
+        } else {
+            Some(self.proof_by(confirmation))
+        };
+        self.enter(signed_in, proof).await?;
         self.note_second_factor().await?;
         match provider {
             Some(provider) => self.session().insert(Self::PROVIDER, provider).await.map_err(Error::internal),
@@ -155,7 +167,8 @@ impl Visit {
         self.session().insert(PROOF, proof).await.map_err(Error::internal)
     }
 
-    async fn note_second_factor(&self) -> Result<(), Error> {
+    /// Notes that the session's person used a second factor, which can be a key without a PIN.
+    pub async fn note_second_factor(&self) -> Result<(), Error> {
         self.session().insert(SECOND_FACTOR, true).await.map_err(Error::internal)
     }
 
@@ -212,6 +225,9 @@ impl Visit {
     /// # Errors
     /// As [`Visit::confirmed`].
     pub async fn prove(&self, given: Given<'_>) -> Result<(), Error> {
+        if !given.passkey.is_empty() {
+            return self.confirm(given).await.map(drop);
+        }
         let login = self.login().await?;
         let challenge = self.take_challenge().await?;
         let confirmation = factors::prove(self.system(), login, answer(given, &challenge)).await?;

@@ -157,6 +157,7 @@ impl Visit {
     pub async fn sign_in(&self, signed_in: SignedIn) -> Result<(), Error> {
         if accounts::factors::any(&self.system, signed_in.login).await? {
             self.begin_anew(signed_in).await?;
+            self.note_first_step(self.system.now()).await?;
             return self.await_second_step(signed_in).await;
         }
         self.enter(signed_in, Some(self.proof_by(None))).await

@@ -10,7 +10,7 @@ use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 
 /// The databases that a release left, and what they hold.
-struct Release {
+pub(super) struct Release {
     folder: &'static str,
     /// From the tests' own day to some hours after the databases were made.
     later: TimeDelta,
@@ -19,7 +19,7 @@ struct Release {
 }
 
 #[derive(Clone, Copy)]
-struct Contents {
+pub(super) struct Contents {
     /// An owner's email and password.
     owner: (&'static str, &'static str),
     requests: usize,
@@ -40,7 +40,7 @@ const DEMO_1: Contents = Contents {
 const DEMO_2: Contents =
     Contents { requests: 50, events: 303, erased: ["priya", "Priya Raman", "Erased person 2"], ..DEMO_1 };
 
-const RELEASES: [Release; 2] = [
+pub(super) const RELEASES: [Release; 2] = [
     Release {
         folder: "1",
         later: TimeDelta::days(345),
@@ -68,6 +68,11 @@ impl Release {
 
 /// Migrates a release's database, and logs an owner in.
 async fn opened(release: &Release) -> (Site, TestServer, Contents) {
+    opened_with(release, "", &[]).await
+}
+
+/// The same with these flags, after `statements` ran on the release's own schema.
+pub(super) async fn opened_with(release: &Release, statements: &str, flags: &[&str]) -> (Site, TestServer, Contents) {
     let database = Database::empty().await;
     let contents = match database.url.strip_prefix("sqlite://") {
         Some(file) => {
@@ -84,8 +89,17 @@ async fn opened(release: &Release) -> (Site, TestServer, Contents) {
             release.postgres
         }
     };
+    if !statements.is_empty() {
+        let connection = sea_orm::Database::connect(&database.url).await.unwrap();
+        let for_postgres = statements.replace("(X'", "('").replace(" X'", " '");
+        connection
+            .execute_unprepared(if database.url.starts_with("sqlite") { statements } else { &for_postgres })
+            .await
+            .unwrap();
+        connection.close().await.unwrap();
+    }
     migration::up(&database.url).await.unwrap();
-    let site = site_over(database, &[]).await;
+    let site = site_over(database, flags).await;
     site.clock.advance(release.later);
     let browser = site.browser();
     sign_in(&browser, contents.owner.0, contents.owner.1).await.assert_status(StatusCode::CREATED);
@@ -104,7 +118,7 @@ async fn get(browser: &TestServer, path: &str) -> Value {
 }
 
 /// All items of a list, page by page.
-async fn all(browser: &TestServer, path: &str) -> Vec<Value> {
+pub(super) async fn all(browser: &TestServer, path: &str) -> Vec<Value> {
     let (mut items, mut after) = (Vec::new(), None::<String>);
     loop {
         let next = after.map(|after| format!("&after={after}")).unwrap_or_default();

@@ -6,6 +6,8 @@
 pub mod codes;
 #[path = "../../../service/tests/support/database.rs"]
 pub mod database;
+#[path = "../../../service/tests/factors/passkey.rs"]
+pub mod passkey;
 
 use std::sync::Arc;
 

@@ -27,6 +27,8 @@ pub struct Stored {
     pub key: String,
     /// How often a passkey signed, or the time of the last code, in steps.
     pub counter: i64,
+    /// Whether a passkey ever checked who used it. `None` for apps, and for passkeys that weren't used since this is stored.
+    pub verifies_user: Option<bool>,
     pub created_at: Timestamp,
     pub used_at: Option<Timestamp>,
 }
@@ -40,6 +42,7 @@ fn of_row(row: factors::Model) -> Result<Stored, Error> {
         credential: row.credential,
         key: row.key,
         counter: row.counter,
+        verifies_user: row.verifies_user,
         created_at: row.created_at,
         used_at: row.used_at,
     })
@@ -93,6 +96,7 @@ pub async fn insert(tx: &Tx, new: &Stored) -> Result<(), Error> {
         credential: new.credential.clone(),
         key: new.key.clone(),
         counter: new.counter,
+        verifies_user: new.verifies_user,
         created_at: new.created_at,
         used_at: new.used_at,
     };
@@ -120,12 +124,14 @@ pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
 }
 
 /// Notes that one was used, if nobody else used it since it was read. Tells whether it was so: a code works once.
+/// It also writes `verifies_user`.
 ///
 /// # Errors
 /// Only internal ones.
 pub async fn note_use(tx: &Tx, read: &Stored, counter: i64, now: Timestamp) -> Result<bool, Error> {
     let result = factors::Entity::update_many()
         .col_expr(C::Counter, Expr::value(counter))
+        .col_expr(C::VerifiesUser, Expr::value(read.verifies_user))
         .col_expr(C::UsedAt, Expr::value(now))
         .filter(C::Id.eq(read.id))
         .filter(C::Counter.eq(read.counter))

@@ -52,9 +52,10 @@ impl World {
 
     /// Adds a passkey to someone who just logged in.
     async fn add_passkey(&self, login: LoginId) -> Passkey {
-        let (passkey, challenge) = (Passkey::new(), factors::challenge());
+        let (mut passkey, challenge) = (Passkey::new(), factors::challenge());
         let made = passkey.created(&challenge);
         factors::add_passkey(&self.system, login, self.proof(None), "", (&challenge, &made)).await.unwrap();
+        passkey.owner = Some(login);
         passkey
     }
 
@@ -220,7 +221,7 @@ async fn a_passkey_logs_in_alone() {
     let challenge = factors::challenge();
     let signed = passkey.signed(&challenge);
     let answer = Answer::Passkey { challenge: &challenge, signed: &signed };
-    assert_eq!(factors::confirm(&world.system, ana, answer).await.unwrap().by, Factor::Passkey);
+    assert_eq!(factors::prove(&world.system, ana, answer).await.unwrap(), None);
     let bo = world.login("bo@example.com").await;
     assert!(field(factors::confirm(&world.system, bo, answer).await, "passkey").starts_with("isn't known here"));
 

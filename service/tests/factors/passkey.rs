@@ -1,76 +1,153 @@
 //! A passkey in software, and what a browser sends of it.
+#![allow(dead_code, reason = "the tests of the server use other parts")]
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use governance::ids::LoginId;
 use ring::rand::SystemRandom;
-use ring::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair as _};
-use serde_json::json;
+use ring::signature::{
+    ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, Ed25519KeyPair, KeyPair as _, RSA_PKCS1_SHA256, RsaKeyPair,
+    RsaPublicKeyComponents,
+};
+use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-/// Someone touched it, and it checked who.
-const PRESENT: u8 = 1;
-const VERIFIED: u8 = 1 << 2;
+const USER_PRESENT: u8 = 1;
+const USER_VERIFIED: u8 = 1 << 2;
 const HAS_KEY: u8 = 1 << 6;
 
+enum KeyPair {
+    Es256(EcdsaKeyPair),
+    Ed25519(Ed25519KeyPair),
+    Rs256(RsaKeyPair),
+}
+
 pub struct Passkey {
-    pair: EcdsaKeyPair,
+    pair: KeyPair,
+    /// The public key in COSE format.
+    pub public_key: Vec<u8>,
     /// How often it signed.
     pub counter: u32,
     /// Whether it checks who uses it.
     pub verifies: bool,
+    /// More flags for its authenticator data.
+    pub flags: u8,
+    /// The login that it names as its user.
+    pub owner: Option<LoginId>,
     /// The site that it signs for.
     pub origin: &'static str,
     pub domain: &'static str,
+    /// The site around the frame in which it signs.
+    pub top_origin: Option<&'static str>,
 }
 
 impl Passkey {
     pub fn new() -> Self {
-        let random = SystemRandom::new();
-        let pkcs8 = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, &random).unwrap();
-        let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, pkcs8.as_ref(), &random).unwrap();
+        let pkcs8 = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, &SystemRandom::new()).unwrap();
+        Self::from_pkcs8(pkcs8.as_ref())
+    }
+
+    /// A passkey with a private key for ES256, Ed25519 or RS256.
+    pub fn from_pkcs8(der: &[u8]) -> Self {
+        let es256 = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, der, &SystemRandom::new());
+        let (public_key, pair) = if let Ok(pair) = es256 {
+            let (x, y) = pair.public_key().as_ref()[1..].split_at(32);
+            (es256_key(x, y), KeyPair::Es256(pair))
+        } else if let Ok(pair) = Ed25519KeyPair::from_pkcs8_maybe_unchecked(der) {
+            (ed25519_key(pair.public_key().as_ref()), KeyPair::Ed25519(pair))
+        } else {
+            let pair = RsaKeyPair::from_pkcs8(der).unwrap();
+            let RsaPublicKeyComponents::<Vec<u8>> { n, e } = pair.public().into();
+            (rs256_key(&n, &e), KeyPair::Rs256(pair))
+        };
         let (origin, domain) = ("https://countersign.example", "countersign.example");
-        Self { pair, counter: 0, verifies: true, origin, domain }
+        Self { pair, public_key, counter: 0, verifies: true, flags: 0, owner: None, origin, domain, top_origin: None }
+    }
+
+    /// What pages of release 0.2.0 send of a new one.
+    pub fn created(&self, challenge: &str) -> String {
+        let mut answer = self.answer("webauthn.create", challenge);
+        answer["authenticatorData"] = URL_SAFE_NO_PAD.encode(self.data_with_key()).into();
+        answer.to_string()
     }
 
     /// What the browser sends of a new one.
-    pub fn created(&self, challenge: &str) -> String {
-        let (x, y) = self.pair.public_key().as_ref()[1..].split_at(32);
-        let key = [&b"\xa5\x01\x02\x03\x26\x20\x01\x21\x58\x20"[..], x, b"\x22\x58\x20", y].concat();
-        let data = [&self.data(HAS_KEY)[..], &[0_u8; 16], &32_u16.to_be_bytes(), &self.id(), &key].concat();
-        let client = self.client_data("webauthn.create", challenge);
-        json!({
-            "id": URL_SAFE_NO_PAD.encode(self.id()),
-            "clientData": URL_SAFE_NO_PAD.encode(client),
-            "authenticatorData": URL_SAFE_NO_PAD.encode(data),
-        })
-        .to_string()
+    pub fn attested(&self, challenge: &str) -> String {
+        let object = [&b"\xa3\x63fmt\x64none\x67attStmt\xa0\x68authData"[..], &bytes(&self.data_with_key())].concat();
+        let mut answer = self.answer("webauthn.create", challenge);
+        answer["attestationObject"] = URL_SAFE_NO_PAD.encode(object).into();
+        answer.to_string()
     }
 
     /// What the browser sends of a signature.
     pub fn signed(&mut self, challenge: &str) -> String {
         self.counter += 1;
-        let (client, data) = (self.client_data("webauthn.get", challenge), self.data(0));
-        let message = [&data[..], &Sha256::digest(&client)[..]].concat();
-        let signature = self.pair.sign(&SystemRandom::new(), &message).unwrap();
-        json!({
-            "id": URL_SAFE_NO_PAD.encode(self.id()),
-            "clientData": URL_SAFE_NO_PAD.encode(client),
-            "authenticatorData": URL_SAFE_NO_PAD.encode(data),
-            "signature": URL_SAFE_NO_PAD.encode(signature),
-        })
-        .to_string()
+        let data = self.data(0);
+        let message = [&data[..], &Sha256::digest(self.client_data("webauthn.get", challenge))[..]].concat();
+        let mut answer = self.answer("webauthn.get", challenge);
+        answer["authenticatorData"] = URL_SAFE_NO_PAD.encode(data).into();
+        answer["signature"] = URL_SAFE_NO_PAD.encode(self.sign(&message)).into();
+        answer["user"] = self.owner.map(|owner| URL_SAFE_NO_PAD.encode(owner.0)).into();
+        answer.to_string()
+    }
+
+    fn sign(&self, message: &[u8]) -> Vec<u8> {
+        match &self.pair {
+            KeyPair::Es256(pair) => pair.sign(&SystemRandom::new(), message).unwrap().as_ref().to_vec(),
+            KeyPair::Ed25519(pair) => pair.sign(message).as_ref().to_vec(),
+            KeyPair::Rs256(pair) => {
+                let mut signature = vec![0; pair.public().modulus_len()];
+                pair.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), message, &mut signature).unwrap();
+                signature
+            }
+        }
+    }
+
+    fn answer(&self, kind: &str, challenge: &str) -> Value {
+        let client_data = URL_SAFE_NO_PAD.encode(self.client_data(kind, challenge));
+        json!({ "id": URL_SAFE_NO_PAD.encode(self.id()), "clientData": client_data })
     }
 
     fn id(&self) -> Vec<u8> {
-        Sha256::digest(self.pair.public_key()).to_vec()
+        Sha256::digest(&self.public_key).to_vec()
     }
 
     fn client_data(&self, kind: &str, challenge: &str) -> String {
-        json!({ "type": kind, "challenge": challenge, "origin": self.origin, "crossOrigin": false }).to_string()
+        let mut data = json!({ "type": kind, "challenge": challenge, "origin": self.origin, "crossOrigin": false });
+        if let Some(origin) = self.top_origin {
+            data["topOrigin"] = origin.into();
+        }
+        data.to_string()
     }
 
     fn data(&self, flags: u8) -> Vec<u8> {
-        let flags = flags | PRESENT | if self.verifies { VERIFIED } else { 0 };
+        let flags = flags | self.flags | USER_PRESENT | if self.verifies { USER_VERIFIED } else { 0 };
         [&Sha256::digest(self.domain)[..], &[flags], &self.counter.to_be_bytes()].concat()
     }
+
+    fn data_with_key(&self) -> Vec<u8> {
+        [&self.data(HAS_KEY)[..], &[0_u8; 16], &32_u16.to_be_bytes(), &self.id(), &self.public_key].concat()
+    }
+}
+
+pub fn es256_key(x: &[u8], y: &[u8]) -> Vec<u8> {
+    [&b"\xa5\x01\x02\x03\x26\x20\x01\x21"[..], &bytes(x), b"\x22", &bytes(y)].concat()
+}
+
+pub fn ed25519_key(x: &[u8]) -> Vec<u8> {
+    [&b"\xa4\x01\x01\x03\x27\x20\x06\x21"[..], &bytes(x)].concat()
+}
+
+pub fn rs256_key(n: &[u8], e: &[u8]) -> Vec<u8> {
+    [&b"\xa4\x01\x03\x03\x39\x01\x00\x20"[..], &bytes(n), b"\x21", &bytes(e)].concat()
+}
+
+/// Encodes a byte string in CBOR.
+fn bytes(value: &[u8]) -> Vec<u8> {
+    let head = match u16::try_from(value.len()).unwrap().to_be_bytes() {
+        [0, length @ ..24] => vec![0x40 | length],
+        [0, length] => vec![0x58, length],
+        [high, low] => vec![0x59, high, low],
+    };
+    [&head[..], value].concat()
 }

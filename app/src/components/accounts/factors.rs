@@ -119,6 +119,7 @@ fn line(own: OwnFactor, can_change: bool, moment: Moment) -> impl IntoView {
             <Cell>
                 <p class="cell-title flex gap-2"><Icon glyph /> {own.name}</p>
                 <p class="text-sm text-muted">{kind}</p>
+                {(!own.can_confirm).then(|| view! { <p class="text-sm text-muted">{t!(second_factor.cannot_confirm)}</p> })}
             </Cell>
             <Cell label=t!(second_factor.added)>{moment.ago(own.created_at)}</Cell>
             <Cell label=t!(second_factor.last_used)>{used}</Cell>
@@ -209,7 +210,8 @@ pub fn ConfirmFirst(
     if ways == Ways::default() && !has_password {
         return view! {
             <div>
-                <p>{t!(second_factor.log_in_again)}</p>
+                <ErrorSummary title=t!(second_factor.not_confirmed) errors=form.problems(&[]) />
+                <p class:mt-4=form.is_refused()>{t!(second_factor.log_in_again)}</p>
                 <ProviderLinks next />
             </div>
         }

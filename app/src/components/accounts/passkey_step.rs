@@ -32,6 +32,7 @@ pub fn PasskeyStep(
             data-says-exists=t!(second_factor.passkey_exists)
             data-says-wrong-host=t!(second_factor.passkey_wrong_host)
             data-says-cancelled=t!(second_factor.passkey_cancelled)
+            data-says-needs-pin=t!(second_factor.passkey_needs_pin)
             data-says-failed=t!(second_factor.passkey_failed)
         >
             <input type="hidden" name="passkey" />

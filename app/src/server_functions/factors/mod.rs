@@ -30,7 +30,11 @@ const HERE: &str = "/account#second-factor";
 
 /// Ends a form that added one. With the first one, it leads to the recovery codes.
 async fn added(added: Added, notice: &str) -> Result<(), Refused> {
-    visit()?.note_proof(added.confirmation.into()).await?;
+    if added.can_confirm {
+        visit()?.note_proof(added.confirmation.into()).await?;
+    } else {
+        visit()?.note_second_factor().await?;
+    }
     if added.recovery_codes.is_empty() {
         form::done(HERE, notice);
     } else {

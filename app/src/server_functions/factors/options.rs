@@ -27,12 +27,11 @@ pub async fn passkey_to_create() -> Result<Option<Value>, Refused> {
 #[server(endpoint = "factors/passkey-to-use")]
 pub async fn passkey_to_use() -> Result<Option<Value>, Refused> {
     let visit = visit()?;
-    let login = match visit.login().await {
-        Ok(login) => Some(login),
-        Err(_) => visit.second_step().await?.map(|signed_in| signed_in.login),
+    let (system, challenge) = (system()?, factors::challenge());
+    let options = match (visit.login().await.ok(), visit.second_step().await?) {
+        (None, Some(waiting)) => factors::second_step_options(&system, waiting.login, &challenge).await?,
+        (login, _) => factors::request_options(&system, login, &challenge, visit.address()).await?,
     };
-    let challenge = factors::challenge();
-    let options = factors::request_options(&system()?, login, &challenge, visit.address()).await?;
     visit.keep_challenge(&challenge).await?;
     Ok(options)
 }

@@ -1,6 +1,6 @@
 //! Adding passkeys and authenticator apps.
 
-use super::passkey::{self, Site, refused};
+use super::passkey::{self, Created, Site, refused};
 use super::{Proof, Who, check, codes, tell};
 use crate::store::factors::{self, Stored};
 use crate::store::logins;
@@ -16,8 +16,10 @@ const MOST: usize = 20;
 /// A new second factor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Added {
-    /// It was used to add it.
+    /// It was used to add it. That confirms nothing unless `can_confirm`.
     pub confirmation: Confirmation,
+    /// False for a passkey that didn't check who used it.
+    pub can_confirm: bool,
     /// With the first one: the recovery codes, which are shown once.
     pub recovery_codes: Vec<String>,
 }
@@ -49,7 +51,7 @@ pub async fn add_passkey(
 ) -> Result<Added, Error> {
     let answer = passkey::Answer::read(answer)?;
     let made = Site::of(system).and_then(|site| site.created(challenge, &answer));
-    let (credential, key) = made.ok_or_else(refused)?;
+    let Created { credential, key, first_use } = made.ok_or_else(refused)?;
     let new = Stored {
         id: system.new_id(),
         login,
@@ -57,7 +59,8 @@ pub async fn add_passkey(
         name: checked(name, t!(second_factor.passkey_name))?,
         credential: Some(credential),
         key,
-        counter: 0,
+        counter: first_use.counter,
+        verifies_user: Some(first_use.verified),
         created_at: system.now(),
         used_at: None,
     };
@@ -80,7 +83,7 @@ pub struct App {
 pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) -> Result<App, Error> {
     let owner = logins::find(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)?;
     let secret = secret.unwrap_or_else(codes::new_secret);
-    Ok(App { address: codes::address(&secret, &owner.email), secret })
+    Ok(App { address: codes::address(&secret, &owner.email, system.base_url()), secret })
 }
 
 /// Adds the app with this secret, once it shows the right code.
@@ -106,6 +109,7 @@ pub async fn add_app(
         credential: None,
         key: secret.to_owned(),
         counter: step,
+        verifies_user: None,
         created_at: now,
         used_at: None,
     };
@@ -131,7 +135,8 @@ async fn add(system: &System, proof: Option<Proof>, new: Stored) -> Result<Added
     let happening = Happening::FactorAdded { factor: new.factor, name: new.name.clone() };
     tell(&tx, system, new.login, Who::Owner, &happening).await?;
     tx.commit().await?;
-    Ok(Added { confirmation: Confirmation { by: new.factor, at: new.created_at }, recovery_codes })
+    let confirmation = Confirmation { by: new.factor, at: new.created_at };
+    Ok(Added { confirmation, can_confirm: new.verifies_user != Some(false), recovery_codes })
 }
 
 /// The name of a factor, which need not be given.

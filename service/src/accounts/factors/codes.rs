@@ -15,9 +15,11 @@ pub(super) fn new_secret() -> String {
     Secret::Raw(secret::key()[..20].to_vec()).to_encoded().to_string()
 }
 
-/// The address that an app reads from a QR code.
-pub(super) fn address(secret: &str, email: &str) -> String {
-    let whose: String = email.bytes().map(percent_encoded).collect();
+/// The address that an app reads from a QR code. Its label names the server, since some apps replace an entry with the same label.
+pub(super) fn address(secret: &str, email: &str, base_url: &str) -> String {
+    // A colon ends the issuer, so none can stand before a port.
+    let server = base_url.split_once("://").map_or(base_url, |(_, rest)| rest).replace(':', " ");
+    let whose: String = format!("{email} ({server})").bytes().map(percent_encoded).collect();
     format!("otpauth://totp/Countersign:{whose}?secret={secret}&issuer=Countersign")
 }
 
@@ -105,8 +107,10 @@ mod tests {
     fn an_app_reads_whose_secret_it_is() {
         assert_eq!(new_secret().len(), 32);
         assert_eq!(
-            address(SECRET, "ana+x@example.com"),
-            format!("otpauth://totp/Countersign:ana%2Bx@example.com?secret={SECRET}&issuer=Countersign")
+            address(SECRET, "a+x@b.test", "https://c.test:8443/cs"),
+            format!(
+                "otpauth://totp/Countersign:a%2Bx@b.test%20%28c.test%208443%2Fcs%29?secret={SECRET}&issuer=Countersign"
+            )
         );
     }
 

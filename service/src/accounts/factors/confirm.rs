@@ -1,6 +1,6 @@
 //! Proving with a second factor who one is.
 
-use super::passkey::{self, Signed, Site, handle, refused};
+use super::passkey::{self, Signed, Site, Verification, handle, refused};
 use super::{Who, codes, tell, wrong_codes};
 use crate::accounts::login::memberships;
 use crate::accounts::recovery::provider_of;
@@ -23,8 +23,8 @@ pub enum Answer<'a> {
     Passkey { challenge: &'a str, signed: &'a str },
 }
 
-/// What `navigator.credentials.get` takes: for the passkeys of a login, or to log in with any. `None` where browsers have
-/// none. Strangers are counted by their network address: each gets a session.
+/// What `navigator.credentials.get` takes: to confirm with the passkeys of a login, or to log in with any. `None` where browsers
+/// have none. Strangers are counted by their network address: each gets a session.
 ///
 /// # Errors
 /// [`Error::TooMany`] attempts from the address.
@@ -35,20 +35,35 @@ pub async fn request_options(
     address: IpAddr,
 ) -> Result<Option<Value>, Error> {
     let Some(site) = Site::of(system) else { return Ok(None) };
-    let Some(login) = login else {
-        system.attempts().from(address)?;
-        return Ok(Some(site.request(challenge, None)));
+    let known = match login {
+        Some(login) => credentials(system, login).await?,
+        None => system.attempts().from(address).map(|()| Vec::new())?,
     };
-    let own = factors::of_login(&system.store.read().await?, login).await?;
-    let known: Vec<String> = own.into_iter().filter_map(|own| own.credential).collect();
-    Ok(Some(site.request(challenge, Some(&known))))
+    Ok(Some(site.request(challenge, &known, Verification::Required)))
 }
 
-/// Confirms an act of someone who is logged in.
+/// The same for the second step of a login, for which a key needs no PIN.
+pub async fn second_step_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
+    let known = credentials(system, login).await?;
+    Ok(Site::of(system).map(|site| site.request(challenge, &known, Verification::Preferred)))
+}
+
+async fn credentials(system: &System, login: LoginId) -> Result<Vec<String>, Error> {
+    let own = factors::of_login(&system.store.read().await?, login).await?;
+    Ok(own.into_iter().filter_map(|own| own.credential).collect())
+}
+
+/// Confirms an act of someone who is logged in. A passkey must check who uses it: anyone at the computer can touch a key.
 ///
 /// # Errors
 /// [`Error::Invalid`] with the field `code` or `passkey`, [`Error::TooMany`] attempts.
 pub async fn confirm(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Confirmation, Error> {
+    let confirmation = use_factor(system, login, answer).await?;
+    confirmation.ok_or_else(|| Error::field("passkey", t!(second_factor.passkey_cannot_confirm)))
+}
+
+/// Checks a code or a signature. Returns `None` for a passkey that only saw that someone is there.
+async fn use_factor(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Option<Confirmation>, Error> {
     system.attempts().with_code(login)?;
     let tx = system.store.write().await?;
     let by = match answer {
@@ -59,30 +74,29 @@ pub async fn confirm(system: &System, login: LoginId, answer: Answer<'_>) -> Res
                     wrong_codes::note(tx, system, login).await?;
                     return Err(wrong);
                 }
-                checked => checked?,
+                checked => Some(checked?),
             }
         }
         Answer::Passkey { challenge, signed } => {
             let answer = passkey::Answer::read(signed)?;
             let own = find(&tx, &answer).await?.filter(|own| own.login == login).ok_or_else(unknown)?;
-            check_passkey(&tx, system, &own, challenge, &answer).await?;
-            Factor::Passkey
+            check_passkey(&tx, system, &own, challenge, &answer).await?.verified.then_some(Factor::Passkey)
         }
     };
     tx.commit().await?;
-    Ok(Confirmation { by, at: system.now() })
+    Ok(by.map(|by| Confirmation { by, at: system.now() }))
 }
 
-/// Proves who someone is, to finish a log-in or to change second factors. A recovery code is enough for that. It confirms nothing
-/// else, so it gives `None`.
+/// Checks the second step of a login. A recovery code is enough for that, and so is a key without a PIN. Neither confirms an act,
+/// so they give `None`. A recovery code is also enough to change second factors, and such a key isn't.
 ///
 /// # Errors
 /// As [`confirm`].
 pub async fn prove(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Option<Confirmation>, Error> {
-    let Answer::Code(code) = answer else { return confirm(system, login, answer).await.map(Some) };
-    if !codes::is_recovery_code(code) {
-        return confirm(system, login, answer).await.map(Some);
-    }
+    let code = match answer {
+        Answer::Code(code) if codes::is_recovery_code(code) => code,
+        _ => return use_factor(system, login, answer).await,
+    };
     system.attempts().with_code(login)?;
     let tx = system.store.write().await?;
     wrong_codes::check(&tx, system, login).await?;
@@ -112,6 +126,10 @@ pub async fn log_in(
     let answer = passkey::Answer::read(signed)?;
     let tx = system.store.write().await?;
     let own = find(&tx, &answer).await?.ok_or_else(unknown)?;
+    // Nothing else says who wants to log in.
+    if answer.user.is_none() {
+        return Err(refused());
+    }
     if !check_passkey(&tx, system, &own, challenge, &answer).await?.verified {
         return Err(Error::field("passkey", t!(second_factor.passkey_unverified)));
     }
@@ -155,6 +173,8 @@ async fn check_passkey(
     let signed = Site::of(system).and_then(|site| site.signed(challenge, answer, &own.key)).ok_or_else(refused)?;
     // A passkey that counts and doesn't count on was copied.
     let goes_on = signed.counter > own.counter || (signed.counter == 0 && own.counter == 0);
+    // A laptop with its lid closed verifies no one, and does again later.
+    let own = &Stored { verifies_user: Some(signed.verified || own.verifies_user == Some(true)), ..own.clone() };
     if goes_on && factors::note_use(tx, own, signed.counter, system.now()).await? { Ok(signed) } else { Err(refused()) }
 }
 

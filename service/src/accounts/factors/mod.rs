@@ -23,7 +23,7 @@ mod wrong_codes;
 pub use add::{Added, App, add_app, add_passkey, creation_options, new_app};
 pub(super) use change::remove_of_earlier_holder;
 pub use change::{remove, remove_all, rename, renew_recovery_codes};
-pub use confirm::{Answer, confirm, log_in, prove, request_options};
+pub use confirm::{Answer, confirm, log_in, prove, request_options, second_step_options};
 pub use passkey::challenge;
 
 use crate::store::account_mails::{self, About};
@@ -44,6 +44,8 @@ pub struct OwnFactor {
     pub name: String,
     pub created_at: Timestamp,
     pub used_at: Option<Timestamp>,
+    /// False for a passkey that never checked who used it, such as a key without a PIN.
+    pub can_confirm: bool,
 }
 
 /// How a login can be confirmed.
@@ -117,6 +119,7 @@ pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
         name: stored.name,
         created_at: stored.created_at,
         used_at: stored.used_at,
+        can_confirm: stored.verifies_user != Some(false),
     };
     Ok(OwnFactors {
         factors: factors::of_login(&tx, login).await?.into_iter().map(own).collect(),

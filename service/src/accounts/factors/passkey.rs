@@ -3,9 +3,10 @@
 //! A browser signs a challenge that works once. Attestation isn't asked for: it would say who made the authenticator, and
 //! none is refused.
 //!
-//! `ring` checks the signatures. `webauthn-rs` would need OpenSSL, and the server is one program without it.
+//! `ring` checks the signatures, and `ciborium` reads the CBOR. We don't use `webauthn-rs`: versions 0.6.2 and 0.6.3 can't verify
+//! Ed25519 signatures, so stored passkeys of that kind would stop working. Earlier versions need OpenSSL.
 
-use super::public_key::{ALGORITHMS, PublicKey};
+use super::public_key::{ALGORITHMS, PublicKey, read_map};
 use crate::store::logins::Login;
 use crate::{Error, System, secret};
 use base64::Engine as _;
@@ -62,22 +63,25 @@ impl Site {
         })
     }
 
-    /// What `navigator.credentials.get` takes: for these passkeys, or for any that the person has here.
-    pub(super) fn request(&self, challenge: &str, known: Option<&[String]>) -> Value {
+    /// What `navigator.credentials.get` takes: for the `known` passkeys, or for any if there are none.
+    pub(super) fn request(&self, challenge: &str, known: &[String], verification: Verification) -> Value {
         json!({
             "challenge": challenge,
             "rpId": self.domain,
-            "allowCredentials": descriptors(known.unwrap_or_default()),
-            // Without a password, the passkey has to check who uses it.
-            "userVerification": if known.is_some() { "preferred" } else { "required" },
+            "allowCredentials": descriptors(known),
+            "userVerification": match verification {
+                Verification::Required => "required",
+                Verification::Preferred => "preferred",
+            },
             "timeout": PATIENCE,
         })
     }
 
-    /// Checks a new passkey. Gives its name for browsers, and its public key.
-    pub(super) fn created(&self, challenge: &str, answer: &Answer) -> Option<(String, String)> {
+    /// Checks a new passkey.
+    pub(super) fn created(&self, challenge: &str, answer: &Answer) -> Option<Created> {
         self.check(answer, "webauthn.create", challenge)?;
-        let data = AuthenticatorData::read(&answer.authenticator_data)?;
+        let data = answer.attested_data()?;
+        let data = AuthenticatorData::read(&data)?;
         if !self.owns(&data) || !data.has(PRESENT | HAS_KEY) {
             return None;
         }
@@ -85,10 +89,14 @@ impl Site {
         let (length, rest) = data.rest.get(16..)?.split_at_checked(2)?;
         let length = usize::from(u16::from_be_bytes(length.try_into().ok()?));
         let (credential, key) = rest.split_at_checked(length)?;
-        let (_, rest) = PublicKey::read(key)?;
+        let (_, rest) = PublicKey::read(key).filter(|(key, _)| key.is_valid())?;
         let key = &key[..key.len() - rest.len()];
         let named = (1..=CREDENTIAL_MOST).contains(&length);
-        named.then(|| (URL_SAFE_NO_PAD.encode(credential), URL_SAFE_NO_PAD.encode(key)))
+        named.then(|| Created {
+            credential: URL_SAFE_NO_PAD.encode(credential),
+            key: URL_SAFE_NO_PAD.encode(key),
+            first_use: data.signed(),
+        })
     }
 
     /// Checks a signature by the passkey with this key. Gives how often it signed.
@@ -99,20 +107,35 @@ impl Site {
         let (key, _) = PublicKey::read(&key)?;
         let message = [&answer.authenticator_data[..], &Sha256::digest(&answer.client_data)[..]].concat();
         let good = self.owns(&data) && data.has(PRESENT) && key.verifies(&message, &answer.signature);
-        good.then(|| Signed { counter: data.counter.into(), verified: data.has(VERIFIED) })
+        good.then(|| data.signed())
     }
 
     /// Whether the browser did what it was asked for, on a page of this site.
     fn check(&self, answer: &Answer, kind: &str, challenge: &str) -> Option<()> {
         let client: ClientData = serde_json::from_slice(&answer.client_data).ok()?;
         let right = client.kind == kind && client.challenge == challenge && client.origin == self.origin;
+        let is_framed = client.cross_origin || client.top_origin.is_some_and(|top| top != self.origin);
         // Without a challenge, a signature would work again and again.
-        (right && !challenge.is_empty() && !client.cross_origin).then_some(())
+        (right && !challenge.is_empty() && !is_framed).then_some(())
     }
 
     fn owns(&self, data: &AuthenticatorData<'_>) -> bool {
         *data.site == Sha256::digest(&self.domain)[..]
     }
+}
+
+/// Whether a passkey must check who uses it, or only that someone is there.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Verification {
+    Required,
+    Preferred,
+}
+
+/// A new passkey. Its id and its public key are in base64url.
+pub(super) struct Created {
+    pub credential: String,
+    pub key: String,
+    pub first_use: Signed,
 }
 
 /// What a signature says besides.
@@ -147,6 +170,8 @@ pub(super) struct Answer {
     authenticator_data: Vec<u8>,
     #[serde(deserialize_with = "bytes")]
     signature: Vec<u8>,
+    #[serde(deserialize_with = "bytes")]
+    attestation_object: Vec<u8>,
 }
 
 impl Answer {
@@ -156,6 +181,15 @@ impl Answer {
     /// [`Error::Invalid`] with the field `passkey`.
     pub(super) fn read(text: &str) -> Result<Self, Error> {
         serde_json::from_str(text).map_err(|_| refused())
+    }
+
+    /// Returns the authenticator data of a new passkey. Pages of release 0.2.0 send it without the attestation object.
+    fn attested_data(&self) -> Option<Vec<u8>> {
+        if self.attestation_object.is_empty() {
+            return Some(self.authenticator_data.clone());
+        }
+        let (fields, _) = read_map(&self.attestation_object)?;
+        fields.into_iter().find(|(name, _)| name.as_text() == Some("authData"))?.1.into_bytes().ok()
     }
 }
 
@@ -179,12 +213,16 @@ struct ClientData {
     origin: String,
     #[serde(default)]
     cross_origin: bool,
+    top_origin: Option<String>,
 }
 
 /// Someone touched it.
 const PRESENT: u8 = 1;
 /// It checked who.
 const VERIFIED: u8 = 1 << 2;
+/// It can be backed up, and it is.
+const BACKUP_ELIGIBLE: u8 = 1 << 3;
+const BACKED_UP: u8 = 1 << 4;
 /// It says its public key.
 const HAS_KEY: u8 = 1 << 6;
 
@@ -202,7 +240,12 @@ impl<'a> AuthenticatorData<'a> {
         let (site, rest) = bytes.split_at_checked(32)?;
         let (flags, rest) = rest.split_first()?;
         let (counter, rest) = rest.split_at_checked(4)?;
-        Some(Self { site, flags: *flags, counter: u32::from_be_bytes(counter.try_into().ok()?), rest })
+        let data = Self { site, flags: *flags, counter: u32::from_be_bytes(counter.try_into().ok()?), rest };
+        (data.has(BACKUP_ELIGIBLE) || !data.has(BACKED_UP)).then_some(data)
+    }
+
+    fn signed(&self) -> Signed {
+        Signed { counter: self.counter.into(), verified: self.has(VERIFIED) }
     }
 
     const fn has(&self, flags: u8) -> bool {

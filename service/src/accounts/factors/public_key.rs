@@ -1,5 +1,8 @@
 //! The public key of a passkey, as authenticators write it (RFC 9052), and signatures by it.
 
+use ciborium::Value;
+use ring::agreement::{self, ECDH_P256, EphemeralPrivateKey};
+use ring::rand::SystemRandom;
 use ring::signature::{
     ECDSA_P256_SHA256_ASN1, ED25519, RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents, UnparsedPublicKey,
 };
@@ -7,116 +10,70 @@ use ring::signature::{
 /// The algorithms that are taken, by their numbers, the preferred one first: ES256, EdDSA, RS256.
 pub(super) const ALGORITHMS: [i64; 3] = [-7, -8, -257];
 
-/// A public key.
+/// How deep CBOR from an authenticator can be nested.
+const MAX_DEPTH: usize = 8;
+
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum PublicKey<'a> {
-    Es256 { x: &'a [u8], y: &'a [u8] },
-    EdDsa { x: &'a [u8] },
-    Rs256 { n: &'a [u8], e: &'a [u8] },
+pub(super) enum PublicKey {
+    /// The point in uncompressed form.
+    Es256(Vec<u8>),
+    EdDsa(Vec<u8>),
+    Rs256 {
+        n: Vec<u8>,
+        e: Vec<u8>,
+    },
 }
 
-impl<'a> PublicKey<'a> {
+/// Reads the CBOR map at the start of `bytes`. Returns its entries, and the bytes that follow it.
+pub(super) fn read_map(mut bytes: &[u8]) -> Option<(Vec<(Value, Value)>, &[u8])> {
+    let value: Value = ciborium::de::from_reader_with_recursion_limit(&mut bytes, MAX_DEPTH).ok()?;
+    Some((value.into_map().ok()?, bytes))
+}
+
+impl PublicKey {
     /// Reads the key at the beginning of `bytes`, and gives what follows it.
-    pub(super) fn read(bytes: &'a [u8]) -> Option<(Self, &'a [u8])> {
-        let mut reader = Reader(bytes);
-        let Head { major: MAP, value: count @ 1..=16 } = reader.head()? else { return None };
-        let mut fields = Vec::new();
-        for _ in 0..count {
-            let Item::Number(label) = reader.item()? else { return None };
-            fields.push((label, reader.item()?));
-        }
-        let number = |label: i64| fields.iter().find_map(|(found, item)| item.number().filter(|_| *found == label));
-        let bytes = |label: i64| fields.iter().find_map(|(found, item)| item.bytes().filter(|_| *found == label));
+    pub(super) fn read(bytes: &[u8]) -> Option<(Self, &[u8])> {
+        let (fields, rest) = read_map(bytes)?;
+        let field = |label: i64| fields.iter().find(|(found, _)| *found == Value::from(label)).map(|(_, value)| value);
+        let number = |label| i64::try_from(field(label)?.as_integer()?).ok();
+        let bytes = |label| field(label)?.as_bytes().cloned();
         // The type of the key, the algorithm, and the curve or the modulus.
         let key = match (number(1)?, number(3)?) {
-            (2, -7) if number(-1) == Some(1) => Self::Es256 { x: bytes(-2)?, y: bytes(-3)? },
-            (1, -8) if number(-1) == Some(6) => Self::EdDsa { x: bytes(-2)? },
+            (2, -7) if number(-1) == Some(1) => Self::Es256([vec![4], bytes(-2)?, bytes(-3)?].concat()),
+            (1, -8) if number(-1) == Some(6) => Self::EdDsa(bytes(-2)?),
             (3, -257) => Self::Rs256 { n: bytes(-1)?, e: bytes(-2)? },
             _ => return None,
         };
-        Some((key, reader.0))
+        Some((key, rest))
+    }
+
+    /// Whether it can verify a signature at all. A passkey signs nothing when it's created, so that would show only later.
+    pub(super) fn is_valid(&self) -> bool {
+        let is_odd = |number: &[u8]| number.first() != Some(&0) && number.last().is_some_and(|byte| byte % 2 == 1);
+        match self {
+            // A key agreement is the only way to have `ring` check that a point is on the curve.
+            Self::Es256(point) => EphemeralPrivateKey::generate(&ECDH_P256, &SystemRandom::new())
+                .and_then(|own| {
+                    agreement::agree_ephemeral(own, &agreement::UnparsedPublicKey::new(&ECDH_P256, point), |_| ())
+                })
+                .is_ok(),
+            Self::EdDsa(x) => x.len() == 32,
+            Self::Rs256 { n, e } => {
+                (256..=1024).contains(&n.len()) && is_odd(n) && e.len() <= 4 && is_odd(e) && e != &[1]
+            }
+        }
     }
 
     /// Whether it belongs to the key that signed `message`.
     pub(super) fn verifies(&self, message: &[u8], signature: &[u8]) -> bool {
-        let verified = match *self {
-            Self::Es256 { x, y } => {
-                let point = [&[4_u8][..], x, y].concat();
-                UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, point).verify(message, signature)
-            }
-            Self::EdDsa { x } => UnparsedPublicKey::new(&ED25519, x).verify(message, signature),
+        let verified = match self {
+            Self::Es256(point) => UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, point).verify(message, signature),
+            Self::EdDsa(x) => UnparsedPublicKey::new(&ED25519, x).verify(message, signature),
             Self::Rs256 { n, e } => {
                 RsaPublicKeyComponents { n, e }.verify(&RSA_PKCS1_2048_8192_SHA256, message, signature)
             }
         };
         verified.is_ok()
-    }
-}
-
-/// The major types of CBOR (RFC 8949) that a key is made of.
-const POSITIVE: u8 = 0;
-const NEGATIVE: u8 = 1;
-const BYTES: u8 = 2;
-const MAP: u8 = 5;
-
-/// What stands at the beginning of each item: its type, and a number or a length.
-struct Head {
-    major: u8,
-    value: u64,
-}
-
-/// A part of a key.
-enum Item<'a> {
-    Number(i64),
-    Bytes(&'a [u8]),
-}
-
-impl<'a> Item<'a> {
-    const fn number(&self) -> Option<i64> {
-        match self {
-            Self::Number(number) => Some(*number),
-            Self::Bytes(_) => None,
-        }
-    }
-
-    const fn bytes(&self) -> Option<&'a [u8]> {
-        match self {
-            Self::Number(_) => None,
-            Self::Bytes(bytes) => Some(*bytes),
-        }
-    }
-}
-
-/// Reads CBOR, as far as keys need it.
-struct Reader<'a>(&'a [u8]);
-
-impl<'a> Reader<'a> {
-    fn take(&mut self, count: usize) -> Option<&'a [u8]> {
-        let (taken, rest) = self.0.split_at_checked(count)?;
-        self.0 = rest;
-        Some(taken)
-    }
-
-    fn head(&mut self) -> Option<Head> {
-        let [first] = *self.take(1)? else { return None };
-        let (major, short) = (first >> 5, first & 31);
-        let value = match short {
-            0..=23 => short.into(),
-            // In as many bytes as follow: 1, 2 or 4.
-            24..=26 => self.take(1 << (short - 24))?.iter().fold(0, |value, byte| (value << 8) | u64::from(*byte)),
-            _ => return None,
-        };
-        Some(Head { major, value })
-    }
-
-    fn item(&mut self) -> Option<Item<'a>> {
-        let Head { major, value } = self.head()?;
-        match major {
-            POSITIVE => i64::try_from(value).ok().map(Item::Number),
-            NEGATIVE => i64::try_from(value).ok().map(|value| Item::Number(-1 - value)),
-            BYTES => self.take(usize::try_from(value).ok()?).map(Item::Bytes),
-            _ => None,
-        }
     }
 }
 
@@ -147,7 +104,7 @@ mod tests {
         let bytes = [&key.concat()[..], b"rest"].concat();
         let (key, rest) = PublicKey::read(&bytes).unwrap();
         assert_eq!(rest, b"rest");
-        assert!(key.verifies(MESSAGE, signature));
+        assert!(key.is_valid() && key.verifies(MESSAGE, signature));
         assert!(!key.verifies(b"other", signature) && !key.verifies(MESSAGE, &signature[1..]));
         for length in 0..bytes.len() - rest.len() {
             assert_eq!(PublicKey::read(&bytes[..length]), None, "{length}");
@@ -183,7 +140,16 @@ mod tests {
     fn what_is_no_key_or_of_another_kind_is_none() {
         let secp256k1 = [&b"\xa5\x01\x02\x03\x38\x2e\x20\x08\x21\x58\x20"[..], &[1; 32], b"\x22\x58\x20", &[1; 32]];
         let endless = b"\xa1\x01\x5a\xff\xff\xff\xff";
-        for bytes in [&secp256k1.concat()[..], endless, b"\xa0", b"\xbf", b"\x01", b"{}"] {
+        for bytes in [
+            &secp256k1.concat()[..],
+            endless,
+            b"\xbb\xff\xff\xff\xff\xff\xff\xff\xff",
+            &[0x81; 1000],
+            b"\xa0",
+            b"\xbf",
+            b"\x01",
+            b"{}",
+        ] {
             assert_eq!(PublicKey::read(bytes), None, "{bytes:?}");
         }
     }

@@ -13,6 +13,7 @@ pub struct Model {
     pub credential: Option<String>,
     pub key: String,
     pub counter: i64,
+    pub verifies_user: Option<bool>,
     pub created_at: DateTimeUtc,
     pub used_at: Option<DateTimeUtc>,
 }

@@ -1,0 +1,192 @@
+//! Passkeys as a browser uses them: the steps of Web Authentication, and what a key without a PIN can do.
+
+use axum::http::header;
+use axum_test::{TestResponse, TestServer};
+use chrono::TimeDelta;
+use governance::ids::LoginId;
+use serde_json::{Value, json};
+use service::accounts::factors::{self, Proof};
+use service::accounts::login;
+use service::{Caller, Error};
+
+use crate::site::passkey::{Passkey, ed25519_key, es256_key, rs256_key};
+use crate::site::{PASSWORD, Site, organization, site_with, value};
+
+const ORIGIN: &str = "https://countersign.example";
+const BACKUP_STATE: u8 = 1 << 4;
+
+struct Scene {
+    site: Site,
+    owner: Caller,
+    login: LoginId,
+}
+
+async fn scene() -> Scene {
+    let site = site_with(&["--public-url", ORIGIN]).await;
+    let owner = site.owner().await;
+    let here = std::net::Ipv4Addr::LOCALHOST.into();
+    let login = login::login(&site.system, "di@example.com", &PASSWORD.to_owned().into(), here).await.unwrap().login;
+    Scene { site, owner, login }
+}
+
+impl Scene {
+    async fn add(&self, passkey: &mut Passkey) -> Result<(), Error> {
+        passkey.owner = Some(self.login);
+        let (system, made) = (&self.site.system, passkey.created("challenge"));
+        let proof = Some(Proof { at: system.now(), by: None });
+        factors::add_passkey(system, self.login, proof, "Key", ("challenge", &made)).await.map(drop)
+    }
+
+    /// Returns whether the passkey alone logs in.
+    async fn logs_in(&self, passkey: &mut Passkey) -> bool {
+        let browser = self.site.browser();
+        submit_signed(&browser, "factors/log-in", passkey, &[]).await;
+        organization(&browser).await.is_some()
+    }
+
+    /// Returns a browser that logged in with the password, and with the passkey as the second step.
+    async fn log_in_with_password(&self, passkey: &mut Passkey) -> TestServer {
+        let browser = self.site.browser();
+        submit(&browser, "accounts/log-in", &[("email", "di@example.com"), ("password", PASSWORD)]).await;
+        let asked = submit_signed(&browser, "factors/finish-login", passkey, &[]).await;
+        assert_eq!((asked.as_str(), organization(&browser).await.as_deref()), ("preferred", Some("Acme")));
+        browser
+    }
+
+    /// Opens a request that the owner must approve with a second factor. Returns its id.
+    async fn strict_request(&self, owner: &TestServer) -> String {
+        let post = async |browser: &TestServer, path: &str, body: Value| {
+            let answer = browser.post(&format!("/api/v1{path}")).json(&body).await;
+            answer.assert_status_success();
+            answer.json::<Value>()["id"].as_str().unwrap().to_owned()
+        };
+        self.site.join(&self.owner, "bo@example.com").await;
+        post(owner, "/clusters", json!({ "slug": "eu-1", "name": "Europe" })).await;
+        let policy = json!({
+            "name": "Strict", "scope": "cluster", "actions": ["cluster.sync"], "quorum": { "minApprovals": 1 },
+            "requireStepUp": true
+        });
+        let policy = post(owner, "/approval-policies", policy).await;
+        post(owner, "/policy-bindings", json!({ "policy": policy, "cluster": "eu-1" })).await;
+        let request = json!({ "action": "cluster.sync", "target": { "cluster": "eu-1" }, "reason": "Drift" });
+        post(&self.site.signed_in("bo@example.com").await, "/requests", request).await
+    }
+}
+
+async fn submit(browser: &TestServer, form: &str, fields: &[(&str, &str)]) -> TestResponse {
+    let post = browser.post(&format!("/forms/{form}")).add_header(header::ACCEPT, value("application/json"));
+    post.add_header(header::ORIGIN, value(ORIGIN)).form(fields).await
+}
+
+/// Submits a form with a signature. Returns the `userVerification` that the server asked for.
+async fn submit_signed(browser: &TestServer, form: &str, passkey: &mut Passkey, fields: &[(&str, &str)]) -> String {
+    let options: Value = submit(browser, "factors/passkey-to-use", &[]).await.json();
+    let signed = passkey.signed(options["challenge"].as_str().unwrap());
+    submit(browser, form, &[fields, &[("passkey", &signed)]].concat()).await;
+    options["userVerification"].as_str().unwrap().to_owned()
+}
+
+async fn state(browser: &TestServer, request: &str) -> Value {
+    browser.get(&format!("/api/v1/requests/{request}")).await.json::<Value>()["state"].clone()
+}
+
+async fn can_change_factors(browser: &TestServer) -> bool {
+    browser.get("/account").await.text().contains("Add authenticator app")
+}
+
+#[tokio::test]
+async fn a_passkey_confirms_only_if_it_verifies_the_user() {
+    let (scene, mut passkey) = (scene().await, Passkey::new());
+    scene.add(&mut passkey).await.unwrap();
+    let browser = scene.log_in_with_password(&mut passkey).await;
+    let request = scene.strict_request(&browser).await;
+    scene.site.clock.advance(TimeDelta::minutes(6));
+
+    // A laptop with its lid closed signs after one click.
+    passkey.verifies = false;
+    let approval = [("request", request.as_str()), ("verdict", "approve")];
+    let asked = submit_signed(&browser, "requests/review", &mut passkey, &approval).await;
+    assert_eq!((asked.as_str(), state(&browser, &request).await), ("required", json!("pending")));
+    submit_signed(&browser, "factors/confirm", &mut passkey, &[]).await;
+    assert!(!can_change_factors(&browser).await);
+
+    passkey.verifies = true;
+    submit_signed(&browser, "requests/review", &mut passkey, &approval).await;
+    assert_eq!(state(&browser, &request).await, "approved");
+}
+
+#[tokio::test]
+async fn a_key_without_a_pin_is_a_second_step_and_confirms_no_approval() {
+    let (scene, mut key) = (scene().await, Passkey::new());
+    (key.verifies, key.owner) = (false, Some(scene.login));
+    let adding = scene.site.signed_in("di@example.com").await;
+    let request = scene.strict_request(&adding).await;
+    let options: Value = submit(&adding, "factors/passkey-to-create", &[]).await.json();
+    submit(&adding, "factors/add-passkey", &[("passkey", &key.created(options["challenge"].as_str().unwrap()))]).await;
+
+    for browser in [adding, scene.log_in_with_password(&mut key).await] {
+        submit(&browser, "requests/review", &[("request", &request), ("verdict", "approve")]).await;
+        assert_eq!(state(&browser, &request).await, "pending");
+        assert!(can_change_factors(&browser).await, "the password was just typed");
+        browser.get("/account").await.assert_text_contains("This key can't confirm approvals");
+    }
+}
+
+#[tokio::test]
+async fn a_passkey_is_added_from_its_attestation_object() {
+    let (scene, mut passkey) = (scene().await, Passkey::new());
+    let browser = scene.site.signed_in("di@example.com").await;
+    let options: Value = submit(&browser, "factors/passkey-to-create", &[]).await.json();
+    let attested = passkey.attested(options["challenge"].as_str().unwrap());
+    submit(&browser, "factors/add-passkey", &[("passkey", &attested)]).await;
+    passkey.owner = Some(scene.login);
+    assert!(scene.logs_in(&mut passkey).await);
+    assert!(!browser.get("/account").await.text().contains("This key can't confirm approvals"));
+}
+
+#[tokio::test]
+async fn a_signature_that_skips_a_step_of_the_standard_is_refused() {
+    let scene = scene().await;
+    let faults: [(&str, fn(&mut Passkey)); 4] = [
+        ("a lower count than when it was added", |passkey| passkey.counter = 2),
+        ("no user handle", |passkey| passkey.owner = None),
+        ("backed up, but not eligible for backups", |passkey| passkey.flags = BACKUP_STATE),
+        ("in a frame of another site", |passkey| passkey.top_origin = Some("https://other.example")),
+    ];
+    let mut accepted = Vec::new();
+    for (fault, apply) in faults {
+        let mut passkey = Passkey::new();
+        passkey.counter = 500;
+        scene.add(&mut passkey).await.unwrap();
+        apply(&mut passkey);
+        accepted.extend(scene.logs_in(&mut passkey).await.then_some(fault));
+        (passkey.counter, passkey.owner, passkey.flags, passkey.top_origin) = (600, Some(scene.login), 0, None);
+        assert!(scene.logs_in(&mut passkey).await, "{fault}");
+    }
+    assert_eq!(accepted, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_public_key_that_can_never_verify_is_not_added() {
+    let scene = scene().await;
+    let (modulus, exponent) = ([0xff; 256], [1, 0, 1]);
+    for (fault, key) in [
+        ("a zero before the modulus", rs256_key(&[&[0][..], &modulus].concat(), &exponent)),
+        ("a short modulus", rs256_key(&modulus[..128], &exponent)),
+        ("no exponent", rs256_key(&modulus, &[])),
+        ("empty coordinates", es256_key(&[], &[])),
+        ("a point off the curve", es256_key(&[1; 32], &[2; 32])),
+        ("a short Ed25519 key", ed25519_key(&[1; 31])),
+    ] {
+        let mut passkey = Passkey::new();
+        passkey.public_key = key;
+        assert!(matches!(scene.add(&mut passkey).await, Err(Error::Invalid(_))), "{fault}");
+    }
+}
+
+#[tokio::test]
+async fn authenticator_apps_tell_servers_apart() {
+    let scene = scene().await;
+    let address = factors::new_app(&scene.site.system, scene.login, None).await.unwrap().address;
+    assert!(address.starts_with("otpauth://totp/Countersign:di@example.com%20%28countersign.example%29?"), "{address}");
+}

@@ -1,0 +1,94 @@
+//! Passkeys, authenticator apps, linked accounts and duplicate members that release 2 stored.
+
+use axum_test::TestServer;
+use chrono::TimeDelta;
+use governance::Factor;
+use serde_json::{Value, json};
+use service::accounts::factors::{self, Answer};
+use service::accounts::providers::{self, Identity};
+use service::accounts::{SignedIn, login};
+
+use super::data::{RELEASES, all, opened_with};
+use crate::site::Site;
+use crate::site::codes::code;
+use crate::site::passkey::Passkey;
+
+/// The provider of the release's SCIM connection. It's never called.
+const ISSUER: &str = "http://127.0.0.1:36589";
+
+async fn opened() -> (Site, TestServer) {
+    let provider = ["--oidc-issuer", ISSUER, "--oidc-client-id", "id", "--oidc-client-secret", "secret"];
+    let flags = [&provider[..], &["--public-url", "https://countersign.example"]].concat();
+    let (site, owner, _) = opened_with(&RELEASES[1], include_str!("2/accounts.sql"), &flags).await;
+    (site, owner)
+}
+
+async fn log_in_with_provider(site: &Site, subject: &str) -> SignedIn {
+    let identity = Identity { issuer: ISSUER.into(), subject: subject.into(), ..Identity::default() };
+    providers::sign_in(&site.system, identity, None, None).await.unwrap()
+}
+
+#[tokio::test]
+async fn passkeys_apps_and_linked_accounts_still_log_in_and_confirm() {
+    let (site, _) = opened().await;
+    let (system, here) = (&site.system, std::net::Ipv4Addr::LOCALHOST.into());
+    let marcus = log_in_with_provider(&site, "marcus").await.login;
+    assert_eq!(login::caller(system, marcus, None).await.unwrap().name, "Marcus Lindqvist");
+    assert!(factors::own(system, marcus).await.unwrap().factors.iter().all(|own| own.can_confirm));
+
+    let keys: [&[u8]; 3] = [
+        include_bytes!("2/passkeys/es256.der"),
+        include_bytes!("2/passkeys/ed25519.der"),
+        include_bytes!("2/passkeys/rs256.der"),
+    ];
+    for mut passkey in keys.map(Passkey::from_pkcs8) {
+        passkey.owner = Some(marcus);
+        let (signed_in, _) = factors::log_in(system, ("one", &passkey.signed("one")), here).await.unwrap();
+        let answer = Answer::Passkey { challenge: "two", signed: &passkey.signed("two") };
+        let confirmed = factors::confirm(system, marcus, answer).await.unwrap();
+        assert_eq!((signed_in.login, confirmed.by), (marcus, Factor::Passkey));
+    }
+
+    let next_code = || {
+        site.clock.advance(TimeDelta::seconds(30));
+        code("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", system.now())
+    };
+    let browser = site.browser();
+    let login = json!({ "email": "marcus@northwind.example", "password": "northwind-demo", "code": next_code() });
+    browser.post("/api/v1/session").json(&login).await.assert_status_success();
+    browser.post("/api/v1/session/confirmation").json(&json!({ "code": next_code() })).await.assert_status_ok();
+}
+
+async fn duplicates(owner: &TestServer) -> Vec<Value> {
+    all(owner, "/duplicate-members").await.iter().map(|member| member["email"].clone()).collect()
+}
+
+async fn path_of(owner: &TestServer, name: &str) -> String {
+    let members = all(owner, "/members").await;
+    let member = members.iter().find(|member| member["email"] == format!("{name}@northwind.example")).unwrap();
+    format!("/api/v1/members/{}", member["id"].as_str().unwrap())
+}
+
+#[tokio::test]
+async fn people_who_are_two_members_are_listed_and_count_once() {
+    let (site, owner) = opened().await;
+    // Lena's first member was deactivated by hand, so her second one counts. Daniel left, so his doesn't.
+    assert_eq!(duplicates(&owner).await, ["aiko.new@northwind.example", "daniel.new@northwind.example"]);
+    owner.get("/settings/members").await.assert_text_contains("2 members are the same person as another");
+
+    for (subject, counts) in [("aiko", false), ("daniel", false), ("lena", true)] {
+        let caller = login::caller(&site.system, log_in_with_provider(&site, subject).await.login, None).await.unwrap();
+        let tx = site.system.store.read().await.unwrap();
+        let roster = service::store::facts::roster(&tx, caller.organization).await.unwrap();
+        assert_eq!(roster.duplicate_of(caller.member).is_none(), counts, "{subject}");
+    }
+
+    let daniel = format!("{}/keep", path_of(&owner, "daniel.new").await);
+    owner.post(&daniel).await.assert_status_conflict();
+    // Deactivating a person by hand reaches their duplicate, too.
+    let (path, left) = (path_of(&owner, "aiko").await, json!({ "active": false }));
+    if let Some(confirm) = owner.patch(&path).json(&left).await.json::<Value>()["confirm"].as_str() {
+        owner.patch(&path).add_query_param("confirm", confirm).json(&left).await.assert_status_ok();
+    }
+    assert_eq!(duplicates(&owner).await, ["daniel.new@northwind.example"]);
+}

@@ -21,11 +21,11 @@ use crate::pages::requests::NewRequestPage;
 use crate::pages::resources::ResourcePage;
 use crate::pages::search::SearchPage;
 use crate::pages::settings::{
-    ActionPage, ActionsPage, ClusterPage, ClustersPage, DeactivateMemberPage, DeliveryPage, EmailPage, EnvironmentPage,
-    InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage, NewOrgRolePage, NewProjectPage,
-    NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage, OrgRolesPage, OrganizationPage,
-    ProjectPage, ProjectsPage, ServiceAccountPage, ServiceAccountsPage, SettingsPage, SingleSignOnPage, TeamPage,
-    TeamsPage, TokensPage, WebhookPage, WebhooksPage,
+    ActionPage, ActionsPage, ClusterPage, ClustersPage, CodeHostIdsPage, DeactivateMemberPage, DeliveryPage, EmailPage,
+    EnvironmentPage, InvitationsPage, MemberPage, MembersPage, NewActionPage, NewClusterPage, NewOrgRolePage,
+    NewProjectPage, NewServiceAccountPage, NewTeamPage, NewTokenPage, NewWebhookPage, OrgRolePage, OrgRolesPage,
+    OrganizationPage, ProjectPage, ProjectsPage, ServiceAccountPage, ServiceAccountsPage, SettingsPage,
+    SingleSignOnPage, TeamPage, TeamsPage, TokensPage, WebhookPage, WebhooksPage,
 };
 use crate::pages::simulator::SimulatorPage;
 
@@ -96,6 +96,7 @@ pub fn Site() -> impl IntoView {
                 <Route path=path!("/settings/tokens/new") view=NewTokenPage/>
                 <Route path=path!("/settings/service-accounts") view=ServiceAccountsPage/>
                 <Route path=path!("/settings/service-accounts/new") view=NewServiceAccountPage/>
+                <Route path=path!("/settings/service-accounts/ids") view=CodeHostIdsPage/>
                 <Route path=path!("/settings/service-accounts/:id") view=ServiceAccountPage/>
                 <Route path=path!("/settings/webhooks") view=WebhooksPage/>
                 <Route path=path!("/settings/webhooks/new") view=NewWebhookPage/>

@@ -30,6 +30,7 @@ test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-
   await trust.getByRole("button", { name: "Trust pipeline" }).click();
   await expectNotice(owner, "Deployments now trusts jobs of acme/shop, branch main.");
   await expect(card(owner, "Trusted pipelines")).toContainText("Jobs at GitHub");
+  await expect(card(owner, "Trusted pipelines").getByRole("table")).not.toContainText("outsiders");
 
   // Another one with a secret.
   await card(owner, "API tokens").locator("summary").click();
@@ -67,6 +68,9 @@ test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-
   // Its tokens work as long as it's active.
   await visit(owner, "/settings/service-accounts");
   await axe(owner);
+  await owner.getByRole("link", { name: "IDs at GitHub and GitLab" }).click();
+  await expect(main(owner)).toContainText("A name appears here after its first job");
+  await visit(owner, "/settings/service-accounts");
   await owner.getByRole("link", { name: "Deployments" }).click();
   await owner.getByRole("checkbox", { name: /^Active/ }).uncheck();
   await owner.getByRole("button", { name: "Save service account" }).click();

@@ -1,6 +1,10 @@
 //! Jobs of pipelines that prove who they are with an ID token (OpenID Connect): which of them a service account trusts, and
 //! who started them. Whether an ID token is genuine is found out elsewhere.
 
+mod claims;
+
+pub use claims::{JobClaims, NameKind, NamedId};
+
 use crate::fields::{FieldErrors, required_line};
 use crate::letters::lower;
 use crate::people::CodeHost;
@@ -23,13 +27,16 @@ pub struct TrustedPipeline {
     /// The environment that they deploy to, as GitHub or GitLab calls it. Absent for any, and for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
+    /// At GitHub: `false` if jobs are refused whose event outsiders can cause, such as `workflow_run`. Absent if they aren't.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_outside_events: Option<bool>,
 }
 
 /// `POST /service-accounts/{id}/pipelines`. In each pattern, `*` stands for any text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = TrustedPipelineBody))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct TrustedPipelineBody {
+pub struct NewPipelineBody {
     pub host: CodeHost,
     /// Who issues the ID tokens, for a server of your own: `https://gitlab.example.com`, or
     /// `https://github.example.com/_services/token`. Defaults to github.com and gitlab.com.
@@ -43,73 +50,50 @@ pub struct TrustedPipelineBody {
     /// The environment that the job deploys to, as GitHub or GitLab calls it. Leave out for any, and for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
+    /// At GitHub: whether jobs are trusted whose event outsiders can cause, such as `workflow_run` and `issue_comment`. They
+    /// run on the default branch. Defaults to true; false is safer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_outside_events: Option<bool>,
 }
 
-/// What an ID token says about its job.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
-pub struct JobClaims {
-    pub iss: String,
-    /// The id of the ID token.
-    pub jti: String,
-    /// At GitHub.
-    pub repository: Option<String>,
-    /// At GitLab.
-    pub project_path: Option<String>,
-    /// At GitHub with `refs/heads/` or the like, at GitLab without.
-    #[serde(rename = "ref")]
-    pub git_ref: Option<String>,
-    /// At GitLab: with `refs/heads/` or the like.
-    pub ref_path: Option<String>,
-    /// `branch` or `tag`.
-    pub ref_type: Option<String>,
-    /// At GitLab: the project that runs it. For a merge request from a fork, `project_path` is the fork.
-    pub job_project_path: Option<String>,
-    /// At GitLab: what made it run, such as `push`.
-    pub pipeline_source: Option<String>,
+/// A [`NewPipelineBody`] without `allow_outside_events`. It has no field for that, because programs build it field by field.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct TrustedPipelineBody {
+    pub host: CodeHost,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub issuer: Option<String>,
+    pub repository: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub branch: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
-    /// Who started it, at GitHub.
-    pub actor: Option<String>,
-    /// At GitHub: `1`, or more for a re-run. `actor` then still names who ran it first.
-    pub run_attempt: Option<String>,
-    /// Not in the ID token: who started this run, as the job says. It can only confirm `actor`.
-    #[serde(skip)]
-    pub triggered_by: Option<String>,
-    /// Who started it, at GitLab.
-    pub user_login: Option<String>,
-    pub user_email: Option<String>,
 }
 
-impl JobClaims {
-    /// Whether it's a re-run that someone other than `actor` can have started.
-    fn is_rerun_by_another(&self) -> bool {
-        let names = self.triggered_by.as_deref().zip(self.actor.as_deref());
-        let is_same =
-            names.is_some_and(|(told, actor)| lower(told.trim()).trim_start_matches("github:") == lower(actor));
-        self.run_attempt.as_deref().is_some_and(|attempt| attempt != "1") && !is_same
+impl From<TrustedPipelineBody> for NewPipelineBody {
+    fn from(TrustedPipelineBody { host, issuer, repository, branch, environment }: TrustedPipelineBody) -> Self {
+        Self { host, issuer, repository, branch, environment, allow_outside_events: None }
     }
+}
 
-    /// Whether it runs for a merge request at GitLab. Then it names the branch that someone wants to merge, which can be the
-    /// `main` of a fork.
-    pub fn is_for_merge_request(&self) -> bool {
-        self.pipeline_source.as_deref() == Some("merge_request_event")
-    }
-
-    /// Whether another project runs it than the one that it names.
-    fn runs_elsewhere(&self) -> bool {
-        self.job_project_path.is_some() && self.job_project_path != self.project_path
+impl TrustedPipelineBody {
+    /// As [`NewPipelineBody::check`].
+    pub fn check(&self) -> Result<TrustedPipeline, FieldErrors> {
+        NewPipelineBody::from(self.clone()).check()
     }
 }
 
 /// The longest pattern.
-const LONGEST: usize = 255;
+const MAX_PATTERN_CHARS: usize = 255;
 
-impl TrustedPipelineBody {
+impl NewPipelineBody {
     /// What is meant, or an error for each field that can't be accepted. Whether the issuer can be called is not looked at.
     pub fn check(&self) -> Result<TrustedPipeline, FieldErrors> {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
         let mut errors = FieldErrors::default();
-        let repository = required_line(&mut errors, "repository", &self.repository, LONGEST);
+        let repository = required_line(&mut errors, "repository", &self.repository, MAX_PATTERN_CHARS);
         // Anyone can have a repository of any name.
         let owner = repository.split_once('/').filter(|(owner, name)| !owner.is_empty() && !name.is_empty());
         if errors.is_empty() && owner.is_none_or(|(owner, _)| owner.contains('*')) {
@@ -118,7 +102,7 @@ impl TrustedPipelineBody {
         let (branch, environment) = (given(&self.branch), given(&self.environment));
         for (field, text) in [("branch", &branch), ("environment", &environment)] {
             if let Some(text) = text {
-                required_line(&mut errors, field, text, LONGEST);
+                required_line(&mut errors, field, text, MAX_PATTERN_CHARS);
             }
         }
         let issuer = given(&self.issuer).map(|issuer| issuer.trim_end_matches('/').to_owned());
@@ -128,6 +112,7 @@ impl TrustedPipelineBody {
             repository,
             branch,
             environment,
+            allow_outside_events: self.allow_outside_events.filter(|allow| !allow && self.host == CodeHost::GitHub),
         })
     }
 }
@@ -172,17 +157,21 @@ impl TrustedPipeline {
     /// genuine ID token.
     pub fn admits(&self, claims: &JobClaims) -> Option<Vec<String>> {
         let (repository, full_ref) = match self.host {
-            CodeHost::GitHub => (&claims.repository, claims.git_ref.clone()),
+            CodeHost::GitHub => (&claims.repository, claims.git_ref.clone().filter(|_| !claims.is_for_pull_request())),
             CodeHost::GitLab => (&claims.project_path, gitlab_ref(claims)),
         };
+        let is_environment = |pattern: &str, name: &str| match self.host {
+            CodeHost::GitHub => matches(&lower(pattern), &lower(name)),
+            CodeHost::GitLab => matches(pattern, name),
+        };
         let fits = self.is_issued_by(&claims.iss)
+            && (self.allow_outside_events != Some(false) || claims.outside_event().is_none())
             && !claims.runs_elsewhere()
             && repository.as_ref().is_some_and(|name| matches(&lower(&self.repository), &lower(name)))
             && self.branch.as_ref().is_none_or(|branch| full_ref.is_some_and(|name| matches(&full(branch), &name)))
-            && self
-                .environment
-                .as_ref()
-                .is_none_or(|environment| claims.environment.as_ref().is_some_and(|name| matches(environment, name)));
+            && self.environment.as_ref().is_none_or(|environment| {
+                claims.environment.as_ref().is_some_and(|name| is_environment(environment, name))
+            });
         fits.then(|| self.host.started_by(claims))
     }
 }

@@ -63,6 +63,7 @@ mod m0045_bound_inputs;
 mod m0046_message_settings;
 mod m0047_duplicate_members;
 mod m0048_user_verification;
+mod m0049_code_host_ids;
 
 /// All migrations, in their order. [`up`] runs them in one transaction: some lift what keeps the log append-only
 /// until they are done.
@@ -121,6 +122,7 @@ impl MigratorTrait for Migrator {
             Box::new(m0046_message_settings::Migration),
             Box::new(m0047_duplicate_members::Migration),
             Box::new(m0048_user_verification::Migration),
+            Box::new(m0049_code_host_ids::Migration),
         ]
     }
 }

@@ -2,10 +2,12 @@
 
 use governance::CodeHost;
 use governance::ids::MemberId;
-use governance::pipelines::TrustedPipelineBody;
+use governance::pipelines::NewPipelineBody;
 use governance::wire::service_accounts::{AccountTokenBody, ServiceAccountBody};
 use leptos::prelude::*;
+use service::service_accounts::code_host_ids;
 use service::{Idempotency, service_accounts};
+use uuid::Uuid;
 
 use crate::session::{caller, system};
 use crate::{Refused, form};
@@ -64,18 +66,33 @@ pub async fn trust_pipeline(
     #[server(default)] branch: String,
     #[server(default)] environment: String,
     #[server(default)] issuer: String,
+    #[server(default)]
+    #[server(rename = "allowOutsideEvents")]
+    allow_outside_events: bool,
     #[server(default)] once: String,
 ) -> Result<(), Refused> {
-    let body = TrustedPipelineBody {
+    let body = NewPipelineBody {
         host,
         issuer: Some(issuer),
         repository,
         branch: Some(branch),
         environment: Some(environment),
+        allow_outside_events: Some(allow_outside_events),
     };
     let key = Idempotency::of_form(&once, &format!("pipelines of service account {id}"), &body)?;
-    let token = service_accounts::trust(&system()?, &caller().await?, id, body, key.as_ref()).await?;
+    let token = service_accounts::trust_pipeline(&system()?, &caller().await?, id, body, key.as_ref()).await?;
     form::done(&page_of(id), &t!(service_accounts.trusted, account = token.owner.name, pipeline = token.name));
+    Ok(())
+}
+
+/// Forgets the id of a name at GitHub or GitLab.
+///
+/// # Errors
+/// 404; 403 without `members.manage` and `tokens.manage`.
+#[server(endpoint = "service-accounts/reset-id")]
+pub async fn reset_code_host_id(id: Uuid) -> Result<(), Refused> {
+    let old = code_host_ids::reset(&system()?, &caller().await?, id).await?;
+    form::done("/settings/service-accounts/ids", &t!(service_accounts.id_was_reset, name = old.name));
     Ok(())
 }
 

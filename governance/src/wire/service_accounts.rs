@@ -2,7 +2,8 @@
 
 use super::Ref;
 use super::directory::{TokenScope, TokenView};
-use crate::Timestamp;
+use crate::pipelines::NameKind;
+use crate::{CodeHost, Timestamp};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -90,6 +91,23 @@ pub struct PipelineSession {
     /// The member who started the job. Absent if no one knows who did.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub triggered_by: Option<Ref>,
+}
+
+/// The id that a name at GitHub or GitLab had in the first ID token. Jobs with another id under this name are refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct CodeHostIdView {
+    pub id: Uuid,
+    pub host: CodeHost,
+    pub issuer: String,
+    pub kind: NameKind,
+    /// In lower case.
+    pub name: String,
+    /// The id at GitHub or GitLab.
+    pub host_id: String,
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
+    pub first_seen_at: Timestamp,
 }
 
 /// Your names where pipelines run. If a job that you started opens a request, you count as the requester.

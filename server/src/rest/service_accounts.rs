@@ -1,16 +1,22 @@
 //! `/service-accounts`: who pipelines act as. And `/code-host-names`: by which names pipelines know you.
+//! And `/code-host-ids`: the ids behind the names in ID tokens.
 
 use axum::extract::State;
+use axum::http::StatusCode;
 use axum::response::Response;
 use governance::ids::MemberId;
-use governance::pipelines::TrustedPipelineBody;
+use governance::pipelines::NewPipelineBody;
 use governance::wire::Page;
 use governance::wire::directory::{TokenIssued, TokenView};
-use governance::wire::service_accounts::{AccountTokenBody, CodeHostNames, ServiceAccountBody, ServiceAccountView};
+use governance::wire::service_accounts::{
+    AccountTokenBody, CodeHostIdView, CodeHostNames, ServiceAccountBody, ServiceAccountView,
+};
 use service::accounts::code_hosts;
+use service::service_accounts::code_host_ids;
 use service::{System, service_accounts};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
+use uuid::Uuid;
 
 use super::answers::{Paging, created};
 use super::extract::{Authenticated, Id, IdempotencyHeader, IdempotencyKey, Json, Query};
@@ -23,6 +29,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(show, change))
         .routes(routes!(issue))
         .routes(routes!(trust))
+        .routes(routes!(list_ids))
+        .routes(routes!(reset_id))
         .routes(routes!(names, set_names))
 }
 
@@ -120,11 +128,40 @@ async fn trust(
     Authenticated(caller): Authenticated,
     Id(id): Id<MemberId>,
     key: IdempotencyKey,
-    Json(body): Json<TrustedPipelineBody>,
+    Json(body): Json<NewPipelineBody>,
 ) -> Result<Response, Problem> {
     let key = key.of("account-pipelines", &(id, &body))?;
-    let token = service_accounts::trust(&system, &caller, id, body, key.as_ref()).await?;
+    let token = service_accounts::trust_pipeline(&system, &caller, id, body, key.as_ref()).await?;
     Ok(created(&format!("/tokens/{}", token.id), token))
+}
+
+/// List the ids of names at GitHub and GitLab
+///
+/// The owner of a repository and the starter of a job keep the ids from their first ID token. Owners come first, each kind
+/// sorted by name. Needs `members.manage` and `tokens.manage`.
+#[utoipa::path(get, path = "/code-host-ids", tag = "Service accounts", params(Paging),
+    responses((status = 200, description = "One page of ids", body = Page<CodeHostIdView>)))]
+async fn list_ids(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Query(paging): Query<Paging>,
+) -> Result<Json<Page<CodeHostIdView>>, Problem> {
+    paging.cut(code_host_ids::list(&system, &caller).await?, |stored| stored.id)
+}
+
+/// Reset the id of a name
+///
+/// The next job under this name sets its id anew. Do this only if you know who has the name now. Needs `members.manage` and
+/// `tokens.manage`.
+#[utoipa::path(delete, path = "/code-host-ids/{id}", tag = "Service accounts",
+    responses((status = 204, description = "Reset")))]
+async fn reset_id(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<Uuid>,
+) -> Result<StatusCode, Problem> {
+    code_host_ids::reset(&system, &caller, id).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Show your names at GitHub and GitLab

@@ -143,7 +143,7 @@ async fn confirm(
 /// For a job at GitHub Actions or GitLab that presents its ID token, if a service account trusts its repository, branch and
 /// environment. The ID token must be for this server's URL as the audience, and works once. The API token lasts an hour, or
 /// as long as the ID token if that's longer. For requests that it opens, the member who started the job counts as the
-/// requester. Attempts are limited for each address.
+/// requester. After many refused attempts from one address, further refusals are 429.
 #[utoipa::path(post, path = "/session/pipeline", tag = "Session", security(()),
     responses((status = 201, description = "The API token", body = PipelineSession)))]
 async fn sign_in_job(
@@ -152,13 +152,18 @@ async fn sign_in_job(
     visit: Visit,
     Json(body): Json<PipelineSessionBody>,
 ) -> Result<Response, Problem> {
-    job::attempt(&system, visit.address())?;
-    let (mut claims, until) = id_tokens.verify(&system, &body.id_token).await?;
-    claims.triggered_by = body.triggered_by;
-    let wanted =
-        Wanted { organization: body.organization.as_deref(), service_account: body.service_account.as_deref() };
-    let session = job::sign_in(&system, &claims, until, wanted).await?;
-    Ok(created("/session", session))
+    let exchanged = async {
+        let (mut claims, until) = id_tokens.verify(&system, &body.id_token).await?;
+        claims.triggered_by = body.triggered_by;
+        let wanted =
+            Wanted { organization: body.organization.as_deref(), service_account: body.service_account.as_deref() };
+        Ok::<_, Problem>(job::sign_in(&system, &claims, until, wanted).await?)
+    };
+    // Only failures count: many genuine jobs can share an address, also with one that fails in a loop.
+    match exchanged.await {
+        Ok(session) => Ok(created("/session", session)),
+        Err(problem) => Err(job::attempt(&system, visit.address()).map_or_else(Problem::from, |()| problem)),
+    }
 }
 
 /// Show who you are

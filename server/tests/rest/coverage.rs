@@ -5,6 +5,7 @@ use axum::http::Method;
 use governance::wire::directory::{InvitationBody, TokenBody};
 use serde_json::{Value, json};
 use service::accounts::invitations;
+use service::service_accounts::job;
 use service::{Caller, tokens};
 use uuid::Uuid;
 
@@ -52,7 +53,9 @@ impl Things {
         let delegate = api.world.join(caller, &email, &["member"]).await.member;
         let delegation = json!({ "delegate": delegate, "firstDay": "2026-01-07", "lastDay": "2026-01-09" });
         let delegation = id(&api.post(owner, "/delegations", delegation).await.expect(201));
+        let code_host_id = code_host_id(api, caller, owner, &account).await;
         Self(vec![
+            ("code-host-ids", code_host_id),
             ("delegations", delegation),
             ("executors", executor),
             ("actions", action),
@@ -154,6 +157,18 @@ fn example(method: &str, path: &str) -> Option<Value> {
         ("POST", "/session/confirmation") => json!({ "code": "081804" }),
         _ => return None,
     })
+}
+
+/// Lets a job of the service account log in. Returns the stored id of its repository's owner.
+async fn code_host_id(api: &Api, caller: &Caller, owner: &Who, account: &str) -> String {
+    let (system, repository) = (&api.world.system, format!("{}/shop", caller.organization));
+    let pipeline = json!({ "host": "github", "repository": repository });
+    let trusted = api.post(owner, &format!("/service-accounts/{account}/pipelines"), pipeline).await.expect(201);
+    let claims = json!({
+        "iss": trusted["pipeline"]["issuer"], "jti": repository, "repository": repository, "repository_owner_id": 100
+    });
+    job::sign_in(system, &serde_json::from_value(claims).unwrap(), system.now(), job::Wanted::default()).await.unwrap();
+    id(&api.get(owner, "/code-host-ids").await.expect(200)["items"][0])
 }
 
 fn webhook() -> Value {

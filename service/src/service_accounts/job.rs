@@ -1,5 +1,6 @@
 //! API tokens for jobs that prove who they are with an ID token. Whether that is genuine, the server found out before.
 
+use super::code_host_ids;
 use crate::secret::fingerprint;
 use crate::store::pipeline_sessions::{self, PipelineSession as Kept};
 use crate::store::tokens::{self, Token};
@@ -17,12 +18,12 @@ use std::net::IpAddr;
 /// How long an API token for a job lasts at least. Waiting for people takes longer than an ID token lasts.
 const LEAST: TimeDelta = TimeDelta::hours(1);
 
-/// Counts an attempt to get an API token for a job, from a network address: as one to log in.
+/// Counts a failed attempt to get an API token for a job, from a network address. People's logins are counted apart.
 ///
 /// # Errors
 /// [`Error::TooMany`] attempts.
 pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
-    system.attempts().from(address)
+    system.attempts().by_job(address)
 }
 
 /// Whether a service account trusts ID tokens of an issuer. Nothing is fetched from any other.
@@ -48,7 +49,7 @@ pub struct Wanted<'a> {
 /// of a genuine ID token that lasts until `until`. Each is taken once.
 ///
 /// # Errors
-/// [`Error::IdToken`] where none trusts it, or the ID token was taken before; [`Error::Invalid`] with the field
+/// [`Error::IdToken`] where none trusts it, a name in it has another id, or the ID token was taken before; [`Error::Invalid`] with the field
 /// `organization` or `serviceAccount` where several do.
 pub async fn sign_in(
     system: &System,
@@ -63,6 +64,9 @@ pub async fn sign_in(
         return Err(taken());
     }
     let (token, name, started_by) = trusting(&tx, claims, wanted, now).await?;
+    if let Some(pipeline) = &token.pipeline {
+        code_host_ids::check(&tx, token.organization, pipeline, claims, now).await?;
+    }
     let secret = new_secret();
     let session = Kept {
         organization: token.organization,
@@ -127,7 +131,12 @@ async fn trusting(
         let repository = claims.repository.as_ref().or(claims.project_path.as_ref()).cloned();
         let (repository, branch) = (part(&repository), part(&claims.git_ref));
         let environment = claims.environment.as_ref().map(|name| t!(tokens.in_environment, name));
-        let purpose = if claims.is_for_merge_request() { t!(tokens.for_merge_request) } else { "" };
+        let purpose = match claims.outside_event() {
+            Some(event) => t!(tokens.for_outside_event, event),
+            None if claims.is_for_merge_request() => t!(tokens.for_merge_request).to_owned(),
+            None if claims.is_for_pull_request() => t!(tokens.for_pull_request).to_owned(),
+            None => String::new(),
+        };
         let job = format!("{repository}{branch}{purpose}{}", environment.unwrap_or_default());
         Error::IdToken(t!(tokens.job_not_trusted, job))
     })

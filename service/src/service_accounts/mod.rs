@@ -8,6 +8,7 @@
 //! managing them takes `members.manage` besides `tokens.manage`.
 
 mod change;
+pub mod code_host_ids;
 mod create;
 pub mod job;
 mod list;
@@ -16,7 +17,7 @@ mod tokens;
 pub use change::change;
 pub use create::create;
 pub use list::{list, names, show};
-pub use tokens::{issue, trust};
+pub use tokens::{issue, trust, trust_pipeline};
 
 use crate::store::service_accounts::Account;
 use crate::store::tokens::Token;

@@ -11,7 +11,7 @@ use chrono::TimeDelta;
 use governance::event::Happening;
 use governance::ids::{MemberId, TokenId};
 use governance::people::Roster;
-use governance::pipelines::TrustedPipelineBody;
+use governance::pipelines::{NewPipelineBody, TrustedPipelineBody};
 use governance::wire::directory::{TokenIssued, TokenView};
 use governance::wire::service_accounts::AccountTokenBody;
 use governance::{FieldErrors, Timestamp};
@@ -64,7 +64,18 @@ async fn issue_once(
 /// ([`super::job`]). Revoking the token ends that.
 ///
 /// # Errors
-/// As [`issue`], with the fields of [`TrustedPipelineBody`].
+/// As [`issue`], with the fields of [`NewPipelineBody`].
+pub async fn trust_pipeline(
+    system: &System,
+    caller: &Caller,
+    id: MemberId,
+    body: NewPipelineBody,
+    key: Option<&Idempotency>,
+) -> Result<TokenView, Error> {
+    once(key, || trust_once(system, caller, id, &body, key)).await
+}
+
+/// As [`trust_pipeline`], for the jobs of all events.
 pub async fn trust(
     system: &System,
     caller: &Caller,
@@ -72,14 +83,14 @@ pub async fn trust(
     body: TrustedPipelineBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenView, Error> {
-    once(key, || trust_once(system, caller, id, &body, key)).await
+    trust_pipeline(system, caller, id, body.into(), key).await
 }
 
 async fn trust_once(
     system: &System,
     caller: &Caller,
     id: MemberId,
-    body: &TrustedPipelineBody,
+    body: &NewPipelineBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenView, Error> {
     let (tx, roster) = writing(system, caller).await?;

@@ -78,6 +78,7 @@ tables! {
     environments,
     tokens,
     pipeline_sessions,
+    code_host_ids,
     invitations,
     policies,
     policy_versions,

@@ -12,7 +12,7 @@ use super::entities::{
 };
 use super::facts::snapshot;
 use super::logins::Login;
-use super::{Tx, audit, deliveries, json, scim, sessions};
+use super::{Tx, audit, code_host_ids, deliveries, json, scim, sessions};
 use crate::Error;
 use governance::Timestamp;
 use governance::audit::{Seal, SigningKey};
@@ -175,6 +175,7 @@ pub async fn begin(
     erase_invitations(tx, organization, &person, now).await?;
     erase_tokens(tx, &person, now).await?;
     erase_jobs(tx, organization, &person).await?;
+    code_host_ids::erase(tx, organization, &person).await?;
     // Another member who is the same person would tell who they are.
     for (duplicate, _) in roster.duplicates().filter(|(duplicate, counted)| [*duplicate, *counted].contains(&member.id))
     {

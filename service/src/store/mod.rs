@@ -14,6 +14,7 @@ pub mod bound_inputs;
 pub mod break_glass;
 mod cancellation;
 mod changes;
+pub mod code_host_ids;
 mod connect;
 pub mod copy;
 pub mod delegations;

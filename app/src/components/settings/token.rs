@@ -1,5 +1,6 @@
 //! API tokens.
 
+use governance::CodeHost;
 use governance::ids::MemberId;
 use governance::wire::directory::{EnvironmentView, TokenScope, TokenView};
 use leptos::prelude::*;
@@ -73,6 +74,10 @@ pub fn TokenRow(
     let rotate = (!gone && may_rotate)
         .then(|| view! { <Rotate token=token.clone() again=previous.is_some() back=back.clone() /> });
     let revoke = (!gone).then(|| view! { <Revoke id=token.id.to_string() name=token.name.clone() back /> });
+    let at_github = token.pipeline.as_ref().filter(|pipeline| pipeline.host == CodeHost::GitHub);
+    let outside_events = at_github.filter(|pipeline| pipeline.allow_outside_events != Some(false));
+    let outside_events =
+        outside_events.map(|_| view! { <p class="text-sm text-muted">{t!(tokens.outside_events)}</p> });
     let known_by = match &token.pipeline {
         Some(pipeline) => t!(tokens.pipeline_jobs, host = pipeline.host.title()).into_any(),
         None => view! { <Code>{token.prefix} "…"</Code> }.into_any(),
@@ -82,6 +87,7 @@ pub fn TokenRow(
             <Cell>
                 <p class="cell-title">{token.name}</p>
                 <p class="text-sm text-muted">{rich!(tokens.owned_by, token = known_by, owner = token.owner.name)}</p>
+                {outside_events}
                 {previous}
             </Cell>
             <Cell label=t!(tokens.scopes)><span class="text-sm text-muted">{scopes}</span></Cell>

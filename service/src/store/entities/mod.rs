@@ -13,6 +13,7 @@ pub mod break_glass_follow_ups;
 pub mod break_glass_sessions;
 pub mod claims;
 pub mod clusters;
+pub mod code_host_ids;
 pub mod delegations;
 pub mod deliveries;
 pub mod delivery_attempts;

@@ -32,7 +32,8 @@ fn body(viewer: Viewer, accounts: Vec<ServiceAccountView>) -> impl IntoView {
             </LinkButton>
         }
     };
-    let actions = (!accounts.is_empty()).then(new);
+    let ids = view! { <LinkButton href="/settings/service-accounts/ids">{t!(service_accounts.ids_title)}</LinkButton> };
+    let actions = (!accounts.is_empty()).then(|| (ids, new()));
     let list = if accounts.is_empty() {
         view! {
             <EmptyState

@@ -1,9 +1,11 @@
 //! Service accounts.
 
+mod ids;
 mod list;
 mod new;
 mod show;
 
+pub use ids::CodeHostIdsPage;
 pub use list::ServiceAccountsPage;
 pub use new::NewServiceAccountPage;
 pub use show::ServiceAccountPage;

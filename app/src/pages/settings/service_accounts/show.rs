@@ -180,6 +180,12 @@ fn NewPipeline(account: String, first: bool) -> impl IntoView {
                     >
                         <TextInput kind="url" value=form.value("issuer", "") autocomplete="off" />
                     </Field>
+                    <Checkbox
+                        name="allowOutsideEvents"
+                        label=t!(service_accounts.outside_events)
+                        hint=t!(service_accounts.outside_events_hint)
+                        checked=form.chosen("allowOutsideEvents", "true", false)
+                    />
                     <div class="actions"><Button icon=Glyph::Plus>{t!(service_accounts.trust)}</Button></div>
                 </Form>
             </Disclosure>

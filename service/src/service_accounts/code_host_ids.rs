@@ -1,0 +1,63 @@
+//! The ids behind names at GitHub and GitLab. A name can pass to a stranger, so each keeps the id from its first ID token.
+
+use super::{authorize, writing};
+use crate::store::{Tx, code_host_ids as store, events, organizations};
+use crate::{Caller, Error, System};
+use governance::Timestamp;
+use governance::event::Happening;
+use governance::ids::OrganizationId;
+use governance::pipelines::{JobClaims, NameKind, TrustedPipeline};
+use governance::wire::service_accounts::CodeHostIdView;
+use uuid::Uuid;
+
+/// Returns all stored ids: owners first, then by name.
+pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView>, Error> {
+    let tx = system.store.read().await?;
+    authorize(&tx, caller).await?;
+    let mut all = store::list(&tx, caller.organization).await?;
+    all.sort_by(|one, other| (one.kind, &one.name, one.id).cmp(&(other.kind, &other.name, other.id)));
+    Ok(all)
+}
+
+/// Forgets an id, so that the next job under its name sets it. Returns the one that is forgotten.
+///
+/// # Errors
+/// [`Error::NotFound`], a missing permission.
+pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHostIdView, Error> {
+    let (tx, roster) = writing(system, caller).await?;
+    let old = store::delete(&tx, caller.organization, id).await?;
+    // A member is named as one, so that an erasure finds them.
+    let (subject, happening) = match roster.member_at(old.host, &old.name).filter(|_| old.kind == NameKind::Actor) {
+        Some(member) => {
+            let change = t!(tokens.reset_member_id, host = old.host.title(), name = member.name);
+            (t!(subjects.member, name = member.name), Happening::MemberChanged { change })
+        }
+        None => {
+            let change = t!(tokens.reset_id, host = old.host.word(), name = old.name, id = old.host_id);
+            let name = organizations::reference(&tx, caller.organization).await?.name;
+            (t!(subjects.organization, name), Happening::OrganizationChanged { change })
+        }
+    };
+    events::tell(&tx, system, caller, subject, happening).await?;
+    tx.commit().await?;
+    Ok(old)
+}
+
+/// Stores the ids of a job's owner and starter, or compares them with the stored ones.
+///
+/// # Errors
+/// [`Error::IdToken`] if one differs or is missing.
+pub(super) async fn check(
+    tx: &Tx,
+    organization: OrganizationId,
+    pipeline: &TrustedPipeline,
+    claims: &JobClaims,
+    now: Timestamp,
+) -> Result<(), Error> {
+    for named in claims.named_ids(pipeline.host) {
+        if store::pin(tx, organization, pipeline, &named, now).await? != named.id {
+            return Err(Error::IdToken(t!(tokens.id_changed, name = named.name, host = pipeline.host.title())));
+        }
+    }
+    Ok(())
+}

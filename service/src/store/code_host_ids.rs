@@ -1,0 +1,87 @@
+//! The ids that names at code hosts had in the first ID token.
+
+use super::entities::code_host_ids::{Column as C, Entity, Model};
+use super::{Tx, json};
+use crate::Error;
+use governance::Timestamp;
+use governance::erasure::Person;
+use governance::ids::OrganizationId;
+use governance::pipelines::{NameKind, NamedId, TrustedPipeline};
+use governance::wire::service_accounts::CodeHostIdView;
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, Select};
+use uuid::Uuid;
+
+const fn word(kind: NameKind) -> &'static str {
+    match kind {
+        NameKind::Owner => "owner",
+        NameKind::Actor => "actor",
+    }
+}
+
+fn select(organization: OrganizationId) -> Select<Entity> {
+    Entity::find().filter(C::OrganizationId.eq(organization.0))
+}
+
+fn view(row: Model) -> Result<CodeHostIdView, Error> {
+    Ok(CodeHostIdView {
+        id: row.id,
+        host: json::word(&row.host)?,
+        issuer: row.issuer,
+        kind: json::word(&row.kind)?,
+        name: row.name,
+        host_id: row.host_id,
+        first_seen_at: row.first_seen_at,
+    })
+}
+
+/// Stores the id of a name, unless it has one. Returns the one that it has then. Of two jobs at once, the first wins.
+pub async fn pin(
+    tx: &Tx,
+    organization: OrganizationId,
+    pipeline: &TrustedPipeline,
+    named: &NamedId,
+    now: Timestamp,
+) -> Result<Option<String>, Error> {
+    if let Some(host_id) = &named.id {
+        let row = Model {
+            id: Uuid::now_v7(),
+            organization_id: organization.0,
+            host: pipeline.host.word().to_owned(),
+            issuer: pipeline.issuer.clone(),
+            kind: word(named.kind).to_owned(),
+            name: named.name.clone(),
+            host_id: host_id.clone(),
+            first_seen_at: now,
+        };
+        let keep = OnConflict::columns([C::OrganizationId, C::Issuer, C::Kind, C::Name]).do_nothing().to_owned();
+        Entity::insert(row.into_active_model()).on_conflict(keep).exec_without_returning(&**tx).await?;
+    }
+    let query = select(organization).filter(C::Issuer.eq(&pipeline.issuer)).filter(C::Kind.eq(word(named.kind)));
+    Ok(query.filter(C::Name.eq(&named.name)).one(&**tx).await?.map(|row| row.host_id))
+}
+
+pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<CodeHostIdView>, Error> {
+    select(organization).all(&**tx).await?.into_iter().map(view).collect()
+}
+
+/// Deletes one, and returns it.
+///
+/// # Errors
+/// [`Error::NotFound`] also for another organization's.
+pub async fn delete(tx: &Tx, organization: OrganizationId, id: Uuid) -> Result<CodeHostIdView, Error> {
+    let row = select(organization).filter(C::Id.eq(id)).one(&**tx).await?;
+    let row = row.ok_or(Error::NotFound(t!(errors.code_host_id)))?;
+    Entity::delete_by_id(id).exec(&**tx).await?;
+    view(row)
+}
+
+/// Deletes the ids that a person had as the starter of jobs.
+pub(super) async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
+    for row in select(organization).filter(C::Kind.eq(word(NameKind::Actor))).all(&**tx).await? {
+        if person.started(&format!("{}:{}", row.host, row.name)) {
+            Entity::delete_by_id(row.id).exec(&**tx).await?;
+        }
+    }
+    Ok(())
+}

@@ -9,6 +9,9 @@ export class Provider {
   /** The groups of each account: `ana` has the address ana@acme.example. */
   readonly groups: Record<string, string[]> = {};
 
+  /** Claims that an account has in place of the usual ones, or besides them. */
+  readonly overrides: Record<string, Record<string, unknown>> = {};
+
   private constructor(private readonly server: Server) {}
 
   /** Listens. It answers once it knows the server whose people log in. */
@@ -40,7 +43,7 @@ export class Provider {
     const provider = new OpenIdProvider(this.issuer, {
       clients: [{ ...CLIENT, redirect_uris: [`${url}/login/callback`], response_types: ["code"], grant_types: ["authorization_code"] }],
       scopes: ["openid", "email", "profile", "groups"],
-      claims: { openid: ["sub"], email: ["email", "email_verified"], profile: ["name"], groups: ["groups"] },
+      claims: { openid: ["sub"], email: ["email", "email_verified"], profile: ["name", "address", "locale"], groups: ["groups"] },
       cookies: { keys: ["the key of this test"] },
       findAccount: (_, id) => ({ accountId: id, claims: () => this.claims(id) }),
     });
@@ -49,7 +52,7 @@ export class Provider {
 
   private claims(id: string) {
     const name = id.charAt(0).toUpperCase() + id.slice(1);
-    return { sub: id, name, email: `${id}@acme.example`, email_verified: true, groups: this.groups[id] ?? [] };
+    return { sub: id, name, email: `${id}@acme.example`, email_verified: true, groups: this.groups[id] ?? [], ...this.overrides[id] };
   }
 
   async close() {

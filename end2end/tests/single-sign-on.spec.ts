@@ -1,6 +1,6 @@
 // Logging in with a provider, and what its groups give. The provider is real software, on this machine.
 import type { Page } from "@playwright/test";
-import { expect, test as base } from "../fixtures";
+import { expect, signIn, test as base } from "../fixtures";
 import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
 import { providePasskeys } from "../support/authenticator";
 import { ask, card, choices, expectNotice, field, main } from "../support/parts";
@@ -29,12 +29,17 @@ const test = base.extend<{ provider: Provider; outsider: () => Promise<Page> }>(
 });
 
 /** Continues with the provider, as the person with this account. */
-async function continueAs(page: Page, account: string) {
-  await page.getByRole("link", { name: "Continue with Acme ID" }).click();
+async function continueAs(page: Page, account: string, link = "Continue with Acme ID") {
+  await logInAgainAs(page, account, link);
+  await page.getByRole("button", { name: "Continue" }).click();
+}
+
+/** The same for an account that has agreed already to share its data. */
+async function logInAgainAs(page: Page, account: string, link = "Continue with Acme ID") {
+  await page.getByRole("link", { name: link }).click();
   await page.getByPlaceholder("Enter any login").fill(account);
   await page.getByPlaceholder("and password").fill("any");
   await page.getByRole("button", { name: "Sign-in" }).click();
-  await page.getByRole("button", { name: "Continue" }).click();
 }
 
 test("people join with a provider, whose groups decide about teams", { tag: "@also-without-script" }, async ({ owner, outsider, provider, rest, visit, axe }) => {
@@ -63,8 +68,8 @@ test("people join with a provider, whose groups decide about teams", { tag: "@al
   await expectNotice(owner, "The group sre was saved.");
   await axe(owner);
 
-  // The provider remembers Fi.
-  await fi.getByRole("link", { name: "Continue with Acme ID" }).click();
+  // The provider remembers Fi, but asks again after a refusal, so that people can use another account.
+  await logInAgainAs(fi, "fi");
   await expect(fi).toHaveURL("/settings/members");
   await expect(main(fi).getByRole("row").filter({ hasText: "fi@acme.example" })).toContainText("SRE");
 
@@ -97,6 +102,52 @@ test("people join with a provider, whose groups decide about teams", { tag: "@al
   await fi.getByRole("link", { name: "Log out of Acme ID" }).click();
   await fi.getByRole("button", { name: "Yes, sign me out" }).click();
   await expect(fi.getByText("Sign-out Success")).toBeVisible();
+});
+
+test("a member links an account with another address, and stays one member", { tag: "@also-without-script" }, async ({ owner, outsider, provider, rest, join, visit, axe }) => {
+  const rules = await owner.request.put("/api/v1/single-sign-on", { data: { joining: [{ domain: "acme.example", orgRole: "member" }] } });
+  expect(rules.status()).toBe(200);
+  await join({ name: "Ana" });
+  const members = (await rest.get("/members")).items.length;
+  const ana = await outsider();
+  await signIn(ana, { email: "ana@acme.example", password: OWNER.password });
+  await visit(ana, "/account");
+  provider.overrides["olivia-there"] = { email: OWNER.email };
+  await continueAs(ana, "olivia-there", "Link your account");
+  await expect(card(ana, "Single sign-on").getByRole("alert")).toContainText("This Acme ID account belongs to another member.");
+  await axe(ana);
+
+  // The provider forgets the wrong account.
+  await ana.context().clearCookies({ name: /^_session/ });
+  await continueAs(ana, "ana.lopez", "Link your account");
+  await expectNotice(ana, "Your Acme ID account is linked.");
+  await expect(card(ana, "Single sign-on")).toContainText("ana.lopez@acme.example");
+
+  // From now on her account is enough, with an address that isn't verified and claims in unusual forms.
+  provider.overrides["ana.lopez"] = { email_verified: false, address: ["", ""], locale: { language: "es" }, groups: { sre: {} } };
+  const later = await outsider();
+  await later.goto("/account");
+  await continueAs(later, "ana.lopez");
+  await expect(card(later, "Profile")).toContainText("ana@acme.example");
+  expect((await rest.get("/members")).items).toHaveLength(members);
+});
+
+test("an admin chooses which of two members of one person stays", { tag: "@also-without-script" }, async ({ owner, join, visit, axe }) => {
+  await join({ name: "Kim" });
+  await join({ name: "Kimberly" });
+  await visit(owner, "/settings/single-sign-on");
+  const scim = await connectScim(owner);
+  const user = await scim("POST", "/Users", { userName: "kim@acme.example" });
+  await scim("PUT", `/Users/${user.id}`, { userName: "kimberly@acme.example" });
+
+  await visit(owner, "/settings/members");
+  await expect(main(owner).getByRole("row").filter({ hasText: "Kimberly" })).toContainText(/Deactivated\s*Duplicate/);
+  await owner.getByRole("link", { name: "Kimberly" }).click();
+  await expect(card(owner, "Duplicate member")).toContainText("kim@acme.example is deactivated");
+  await axe(owner);
+  await owner.getByRole("button", { name: "Keep this member" }).click();
+  await expectNotice(owner, "Kimberly counts from now on.");
+  await expect(main(owner)).not.toContainText("Duplicate member");
 });
 
 /** Creates a SCIM token, and gives a way to call with it as the provider does. */
@@ -165,6 +216,10 @@ test.describe("a company", () => {
     await fi.goto("/account");
     await continueAs(fi, "fi");
     await expect(fi).toHaveURL("/account");
+    // This provider says when someone logged in only if it's asked for a fresh login.
+    await expect(card(fi, "Passkeys and authenticator apps")).toContainText("To change these, log in again.");
+    await logInAgainAs(fi, "fi");
+    await expect(fi).toHaveURL("/account#second-factor");
     await visit(fi, "/account");
     await field(fi, "Name of the passkey").fill("Laptop");
     await fi.getByRole("button", { name: "Add passkey" }).click();

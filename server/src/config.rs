@@ -6,8 +6,9 @@ use std::path::PathBuf;
 use clap::builder::FalseyValueParser;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use messages::outgoing::Network;
-use secrecy::SecretString;
+use secrecy::{ExposeSecret, SecretString};
 
+use crate::outgoing::Proxies;
 use crate::public_url::PublicUrl;
 
 /// The command line. Its help is in `words/help.toml`.
@@ -166,6 +167,12 @@ pub struct Config {
     #[arg(long, env = "COUNTERSIGN_WEBHOOK_NETWORKS", value_delimiter = ',', global = true)]
     #[arg(help = t!(help.webhook_networks))]
     pub webhook_networks: Vec<Network>,
+    #[arg(long, env = "COUNTERSIGN_WEBHOOK_PROXY", hide_env_values = true, global = true)]
+    #[arg(help = t!(help.webhook_proxy))]
+    pub webhook_proxy: Option<SecretString>,
+    #[arg(long, env = "COUNTERSIGN_WEBHOOK_NO_PROXY", global = true)]
+    #[arg(help = t!(help.webhook_no_proxy))]
+    pub webhook_no_proxy: Option<String>,
     #[arg(long, env = "LEPTOS_SITE_ROOT", global = true)]
     #[arg(help = t!(help.site_root))]
     pub site_root: Option<PathBuf>,
@@ -215,6 +222,9 @@ pub struct SingleSignOn {
     #[arg(long, env = "COUNTERSIGN_OIDC_EMAIL_DOMAINS", value_delimiter = ',', global = true)]
     #[arg(help = t!(help.oidc_email_domains))]
     pub oidc_email_domains: Vec<String>,
+    #[arg(long, env = "COUNTERSIGN_OIDC_VERIFIED_DOMAINS", value_delimiter = ',', global = true)]
+    #[arg(help = t!(help.oidc_verified_domains))]
+    pub oidc_verified_domains: Vec<String>,
     #[arg(long, env = "COUNTERSIGN_OIDC_GROUP_CLAIM", global = true)]
     #[arg(help = t!(help.oidc_group_claim))]
     pub oidc_group_claim: Option<String>,
@@ -283,6 +293,13 @@ impl Config {
 
     fn named_url(&self) -> Option<&PublicUrl> {
         self.public_url.as_ref().filter(|url| !url.is_empty())
+    }
+
+    /// Returns the proxy of webhooks and executors, or says what is wrong with its setting.
+    pub fn webhook_proxies(&self) -> Result<Proxies, String> {
+        let proxy = self.webhook_proxy.as_ref().map_or("", ExposeSecret::expose_secret);
+        let proxies = Proxies::for_all(proxy, self.webhook_no_proxy.as_deref().unwrap_or_default());
+        proxies.map_err(|why| format!("COUNTERSIGN_WEBHOOK_PROXY {why}"))
     }
 
     /// Whether people reach it over TLS, so that cookies may insist on it.

@@ -2,20 +2,19 @@
 //! in and the pipelines that service accounts trust are checked with it. It's kept for a while.
 
 use std::collections::HashMap;
-use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use axum::http::{Request, StatusCode, header};
+use axum::http::{Request, Response, StatusCode, header};
 use chrono::TimeDelta;
 use governance::Timestamp;
 use messages::outgoing::Fault;
 use openidconnect::core::CoreJsonWebKeySet;
-use openidconnect::{AsyncHttpClient, HttpRequest, HttpResponse};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use crate::jwt::Jwt;
 use crate::outgoing::connections::{Connections, fault};
 
 /// How long what an issuer publishes counts before it's fetched again.
@@ -102,16 +101,20 @@ impl Issuers {
         }
     }
 
-    /// What an issuer publishes now, for a key that isn't known. It isn't asked again within `pause`.
-    ///
-    /// # Errors
-    /// It can't be reached, or doesn't answer as an issuer.
-    pub async fn published_anew(
+    /// Whether one of an issuer's keys signed a token. If no known one did, the keys are fetched once more, but not within
+    /// `pause`: a new key can have the id of an old one, or none.
+    pub async fn has_signed(
         &self,
         issuer: &str,
+        token: &Jwt,
         pause: TimeDelta,
         now: Timestamp,
-    ) -> Result<Arc<Published>, Unread> {
+    ) -> Result<bool, Unread> {
+        Ok(token.is_signed_by_any(self.published(issuer, now).await?.keys.keys())
+            || token.is_signed_by_any(self.published_anew(issuer, pause, now).await?.keys.keys()))
+    }
+
+    async fn published_anew(&self, issuer: &str, pause: TimeDelta, now: Timestamp) -> Result<Arc<Published>, Unread> {
         if let Some(known) = self.known(issuer) {
             if now - known.published.at < pause {
                 return Ok(known.published);
@@ -159,7 +162,7 @@ impl Issuers {
     async fn read<T: DeserializeOwned>(&self, url: &str) -> Result<T, Unread> {
         let request = Request::get(url).header(header::ACCEPT, "application/json").body(Vec::new());
         let request = request.map_err(|error| Unread::Unusable(format!("{url}: {error}")))?;
-        let answer = self.connections.call(request).await.map_err(|fault| Unread::Away(fault.to_string()))?;
+        let answer = call(&self.connections, request).await.map_err(|fault| Unread::Away(fault.to_string()))?;
         match answer.status() {
             StatusCode::OK => serde_json::from_slice(answer.body()).map_err(|_| no_issuer(url)),
             status if status.is_server_error() => Err(Unread::Away(t!(problems.issuer_status, url, status))),
@@ -172,23 +175,17 @@ fn no_issuer(url: &str) -> Unread {
     Unread::Unusable(t!(problems.not_an_issuer, url))
 }
 
-/// What is asked of issuers and providers goes through connections, which decide what may be called.
-impl<'c> AsyncHttpClient<'c> for Connections {
-    type Error = Fault;
-    type Future = Pin<Box<dyn Future<Output = Result<HttpResponse, Fault>> + Send + 'c>>;
-
-    fn call(&'c self, request: HttpRequest) -> Self::Future {
-        Box::pin(async move {
-            let answer = tokio::time::timeout(PATIENCE, call(self, request)).await;
-            answer.unwrap_or(Err(Fault::Timeout(PATIENCE.as_secs())))
-        })
-    }
+/// Calls an issuer, with limits on the time and the size of its answer.
+pub async fn call(connections: &Connections, request: Request<Vec<u8>>) -> Result<Response<Vec<u8>>, Fault> {
+    let answer = tokio::time::timeout(PATIENCE, send(connections, request)).await;
+    answer.unwrap_or(Err(Fault::Timeout(PATIENCE.as_secs())))
 }
 
-async fn call(connections: &Connections, request: HttpRequest) -> Result<HttpResponse, Fault> {
-    let client = connections.to(&request.uri().to_string())?;
-    let request = reqwest::Request::try_from(request).map_err(|error| fault(&error))?;
-    let mut response = client.execute(request).await.map_err(|error| fault(&error))?;
+async fn send(connections: &Connections, request: Request<Vec<u8>>) -> Result<Response<Vec<u8>>, Fault> {
+    let (head, body) = request.into_parts();
+    let request = connections.request(head.method, &head.uri.to_string()).await?.headers(head.headers);
+    let request = if body.is_empty() { request } else { request.body(body) };
+    let mut response = request.send().await.map_err(|error| fault(&error))?;
     let mut body = Vec::new();
     while let Some(chunk) = response.chunk().await.map_err(|error| fault(&error))? {
         body.extend_from_slice(&chunk);
@@ -196,8 +193,7 @@ async fn call(connections: &Connections, request: HttpRequest) -> Result<HttpRes
             return Err(Fault::Connection(t!(problems.answer_too_large, most = MOST)));
         }
     }
-    let mut answer = HttpResponse::new(body);
+    let mut answer = Response::new(body);
     *answer.status_mut() = response.status();
-    *answer.headers_mut() = response.headers().clone();
     Ok(answer)
 }

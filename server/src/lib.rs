@@ -12,6 +12,7 @@ pub mod config;
 pub mod demo;
 pub mod id_tokens;
 pub mod issuers;
+pub mod jwt;
 pub mod logging;
 pub mod mail;
 pub mod metrics;

@@ -12,7 +12,8 @@ use crate::config::Config;
 use crate::id_tokens::IdTokens;
 use crate::issuers::Issuers;
 use crate::metrics::Metrics;
-use crate::outgoing::connections::Connections;
+use crate::outgoing::Proxies;
+use crate::outgoing::connections::{Connections, Unresolved};
 use crate::single_sign_on::SignOn;
 use crate::site;
 
@@ -41,11 +42,14 @@ pub struct AppState {
 impl AppState {
     /// The state of a process with these settings.
     pub fn new(config: Config, system: System) -> Self {
+        // Admins of organizations enter the issuers of jobs. As there, plain HTTP needs an allowed network.
+        let unresolved = if system.egress().is_empty() { Unresolved::AllowHttps } else { Unresolved::Allow };
+        let code_hosts = Connections::new(system.egress(), Proxies::from_env(), unresolved);
         Self {
             options: site::options(&config),
             config: Arc::new(config),
             metrics: Metrics::new(system.clone()),
-            id_tokens: IdTokens::new(Issuers::new(Connections::new(system.egress()))),
+            id_tokens: IdTokens::new(Issuers::new(code_hosts)),
             system,
             closing: CancellationToken::new(),
             sign_on: SignOn::default(),

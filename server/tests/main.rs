@@ -21,6 +21,7 @@ mod outgoing;
 mod passkeys;
 mod payload;
 mod pipelines;
+mod proxies;
 mod released;
 mod sessions;
 mod single_sign_on;

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use crate::site::{Site, site_with, value};
+use crate::site::{PASSWORD, Site, sign_in, site_with, value};
 use axum::http::{StatusCode, header};
 use axum::routing::get;
 use axum::{Json, Router};
@@ -161,6 +161,8 @@ async fn an_id_token_that_is_not_genuine_or_not_for_this_is_refused() {
         (id_token(json!({ "aud": "https://other.example.com" })), "this ID token is for https://other.example.com"),
         (id_token(json!({ "exp": earlier })), "it has expired"),
         (id_token(elsewhere), "no service account trusts ID tokens from http://127.0.0.1:1"),
+        (id_token(json!({ "nbf": earlier + 3600 })), "it isn't valid yet"),
+        (id_token(json!({ "aud": [site.system.base_url(), "vault"] })), "must be for this server alone"),
         (other, "no service account trusts this job: evil/shop"),
         (id_token(json!({ "ref": "refs/heads/feature" })), "no service account trusts this job"),
         (id_token(json!({ "ref": "refs/tags/main" })), "no service account trusts this job"),
@@ -251,4 +253,105 @@ async fn a_rerun_by_someone_else_has_no_known_starter() {
         answer.assert_status(StatusCode::CREATED);
         assert_eq!(answer.json::<Value>()["triggeredBy"]["name"].as_str(), starter);
     }
+}
+
+/// Presents an ID token with these claims. Returns why it's refused, if it is.
+async fn refusal(site: &Site, issuer: &Issuer, claims: Value) -> Option<String> {
+    let id_token = issuer.id_token(site, &uuid::Uuid::now_v7().to_string(), &claims);
+    present(&site.browser(), &id_token).await.json::<Value>()["detail"].as_str().map(str::to_owned)
+}
+
+/// Lets the service account trust one more pipeline of this issuer. Returns the owner's browser.
+async fn trust(site: &Site, issuer: &Issuer, mut pipeline: Value) -> TestServer {
+    let di = site.signed_in("di@example.com").await;
+    let account = di.get("/api/v1/service-accounts").await.json::<Value>()["items"][0]["id"].clone();
+    pipeline["issuer"] = json!(issuer.url);
+    let path = format!("/api/v1/service-accounts/{}/pipelines", account.as_str().unwrap());
+    di.post(&path).json(&pipeline).await.assert_status(StatusCode::CREATED);
+    di
+}
+
+#[tokio::test]
+async fn a_job_for_a_pull_request_is_on_no_branch() {
+    let issuer = issuer().await;
+    let site = scene(&issuer.url).await;
+    let refused = refusal(&site, &issuer, json!({ "event_name": "pull_request_target" })).await;
+    assert!(refused.is_some_and(|why| why.contains("for a pull request")));
+    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/shop" })).await;
+    assert_eq!(refusal(&site, &issuer, json!({ "event_name": "pull_request_target" })).await, None);
+}
+
+#[tokio::test]
+async fn events_that_outsiders_can_cause_work_unless_the_entry_turns_them_off() {
+    let issuer = issuer().await;
+    let site = scene(&issuer.url).await;
+    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/old" })).await;
+    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/new", "allowOutsideEvents": false })).await;
+    for (repository, event, is_trusted) in [
+        ("acme/shop", "workflow_run", true),
+        ("acme/old", "issue_comment", true),
+        ("acme/new", "workflow_run", false),
+        ("acme/new", "issue_comment", false),
+        ("acme/new", "push", true),
+    ] {
+        let refused = refusal(&site, &issuer, json!({ "repository": repository, "event_name": event })).await;
+        assert_eq!(refused.is_none(), is_trusted, "{repository} {event}");
+        assert!(refused.is_none_or(|why| why.contains(event)));
+    }
+}
+
+#[tokio::test]
+async fn a_name_that_passed_to_someone_else_is_refused_until_an_admin_resets_its_id() {
+    let issuer = issuer().await;
+    let site = scene(&issuer.url).await;
+    let di = trust(&site, &issuer, json!({ "host": "gitlab", "repository": "shop/*" })).await;
+    let github = |owner: &str, actor: &str| json!({ "repository_owner_id": owner, "actor_id": actor });
+    let gitlab = |project: &str, namespace: u32| json!({ "repository": null, "project_path": project, "namespace_id": namespace.to_string() });
+    for (claims, changed) in [
+        (github("100", "7"), None),
+        (github("100", "7"), None),
+        (github("901", "7"), Some("acme")),
+        (json!({ "repository": "ACME/shop", "repository_owner_id": "901", "actor_id": "7" }), Some("acme")),
+        (json!({ "actor_id": "7" }), Some("acme")),
+        (github("100", "902"), Some("octocat")),
+        (gitlab("shop/web", 72), None),
+        (gitlab("shop/team/api", 73), None),
+        (gitlab("shop/api", 901), Some("shop")),
+    ] {
+        let refused = refusal(&site, &issuer, claims.clone()).await;
+        let named = |why: &String| changed.is_some_and(|name| why.starts_with(&format!("{name} has another ID")));
+        assert!(refused.as_ref().map_or(changed.is_none(), named), "{claims}: {refused:?}");
+    }
+
+    let ids: Value = di.get("/api/v1/code-host-ids").await.json();
+    let acme = ids["items"].as_array().unwrap().iter().find(|pinned| pinned["name"] == "acme").unwrap();
+    assert_eq!((&acme["kind"], &acme["hostId"]), (&json!("owner"), &json!("100")));
+    let path = format!("/api/v1/code-host-ids/{}", acme["id"].as_str().unwrap());
+    site.signed_in("bo@example.com").await.delete(&path).await.assert_status_forbidden();
+    di.delete(&path).await.assert_status(StatusCode::NO_CONTENT);
+    assert_eq!(refusal(&site, &issuer, github("901", "7")).await, None);
+    assert!(refusal(&site, &issuer, github("100", "7")).await.is_some());
+    let page = di.get("/settings/service-accounts/ids?q=Octo").await.text();
+    assert!(page.contains("Reset the ID of octocat") && !page.contains("Reset the ID of acme"), "{page}");
+    di.get("/audit").await.assert_text_contains("reset the ID of github:acme, which was 100");
+}
+
+#[tokio::test]
+async fn github_ignores_the_case_of_environments() {
+    let issuer = issuer().await;
+    let site = scene(&issuer.url).await;
+    trust(&site, &issuer, json!({ "host": "github", "repository": "acme/web", "environment": "Production" })).await;
+    let claims = json!({ "repository": "acme/web", "environment": "production" });
+    assert_eq!(refusal(&site, &issuer, claims).await, None);
+}
+
+#[tokio::test]
+async fn jobs_and_people_at_one_address_do_not_lock_each_other_out() {
+    let issuer = issuer().await;
+    let site = scene(&issuer.url).await;
+    for _ in 0..70 {
+        present(&site.browser(), "nonsense").await;
+    }
+    assert_eq!(refusal(&site, &issuer, json!({})).await, None);
+    sign_in(&site.browser(), "di@example.com", PASSWORD).await.assert_status(StatusCode::CREATED);
 }

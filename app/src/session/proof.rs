@@ -117,14 +117,23 @@ impl Visit {
     }
 
     /// Lets in someone whom a provider vouches for. That counts as both steps, but for organizations that require a second factor:
-    /// there it's asked for, too.
+    /// there it's asked for, too. The login is proof from `authenticated_at` on, since the provider can answer without asking.
     ///
     /// # Errors
     /// Only internal ones.
-    pub async fn sign_in_with_provider(&self, signed_in: SignedIn) -> Result<(), Error> {
-        // Who has a second factor changes it with that.
-        let has_factors = factors::any(self.system(), signed_in.login).await?;
-        self.enter(signed_in, (!has_factors).then(|| self.proof_by(None))).await
+    pub async fn sign_in_with_provider(
+        &self,
+        signed_in: SignedIn,
+        authenticated_at: Option<Timestamp>,
+    ) -> Result<(), Error> {
+        self.enter(signed_in, None).await?;
+        let Some(at) = authenticated_at else { return Ok(()) };
+        // Someone with a second factor changes it with that.
+        if factors::any(self.system(), signed_in.login).await? {
+            self.note_first_step(at).await
+        } else {
+            self.note_proof(Proof { at, by: None }).await
+        }
     }
 
     /// Asks for the second factor of someone who used none in this session: a provider vouched for them, or they had none yet

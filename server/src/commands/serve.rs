@@ -53,9 +53,10 @@ pub async fn listen(config: &mut Config) -> Result<TcpListener, Failure> {
 /// Answers on `listener`. `note` is printed below the address.
 ///
 /// # Errors
-/// When the settings for mail cannot be used, the address of the metrics is taken, or the signals cannot be listened to.
+/// When the settings for mail or the proxy cannot be used, the address of the metrics is taken, or the signals cannot be listened to.
 pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<String>) -> Result<(), Failure> {
     let mailing = Mailing::of(&state.config).map_err(|error| error.to_string())?;
+    let sender = Sender::with_proxies(state.system.egress(), state.config.webhook_proxies()?);
     if let Some(mailing) = &mailing {
         state.system = state.system.with_mail(&mailing.from.to_string());
     }
@@ -70,7 +71,6 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
     close_on_signal(closing.clone())?;
     let address = state.config.public_url();
     measure(&state).await?;
-    let sender = Sender::new(state.system.egress());
     let workers = workers::start(&state.system, sender, mailing, state.config.payload_exports.clone(), &closing);
 
     let service = router(state).into_make_service_with_connect_info::<SocketAddr>();

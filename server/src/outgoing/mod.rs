@@ -6,9 +6,11 @@
 pub mod connections;
 pub mod executions;
 mod names;
+mod proxy;
 mod sender;
 mod worker;
 
+pub use proxy::Proxies;
 pub use sender::Sender;
 pub use worker::run;
 

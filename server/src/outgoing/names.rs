@@ -1,6 +1,6 @@
 //! Resolving the names of receivers, so that only addresses which may be called are connected to.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::str::FromStr;
 use std::sync::Arc;
 
@@ -25,11 +25,14 @@ impl Resolve for Names {
 }
 
 async fn look_up(scheme: &str, name: &str, allow: &[Network]) -> Result<Addrs, Fault> {
-    let unresolved = || Fault::Unresolved(name.to_owned());
-    let found = tokio::net::lookup_host((name, 0)).await.map_err(|_| unresolved())?;
-    let found: Vec<_> = found.map(|address| address.ip()).collect();
-    let endpoint = Endpoint::from_str(&format!("{scheme}://{name}")).map_err(|_| unresolved())?;
+    let found = resolve(name).await;
+    let endpoint = Endpoint::from_str(&format!("{scheme}://{name}")).map_err(|_| Fault::Unresolved(name.to_owned()))?;
     let callable = endpoint.callable(&found, allow)?;
     // Port 0 stands for the one of the address.
     Ok(Box::new(callable.into_iter().map(|address| SocketAddr::new(address, 0))))
+}
+
+/// Returns the addresses of a name, or none if it can't be resolved.
+pub(super) async fn resolve(name: &str) -> Vec<IpAddr> {
+    tokio::net::lookup_host((name, 0)).await.into_iter().flatten().map(|address| address.ip()).collect()
 }

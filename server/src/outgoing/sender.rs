@@ -3,12 +3,13 @@
 use std::time::{Duration, Instant};
 
 use messages::outgoing::{Fault, Format, Message, Network, Outcome, RESPONSE_MOST, slack};
-use reqwest::Response;
 use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
+use reqwest::{Method, Response};
 use service::System;
 use service::webhooks::sending::{Attempt, Outgoing};
 
-use super::connections::{Connections, fault};
+use super::Proxies;
+use super::connections::{Connections, Unresolved, fault};
 
 /// How long an attempt may take, from the name's resolution to the head of the answer.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -31,7 +32,11 @@ pub struct Sender(Connections);
 impl Sender {
     /// A sender that may call the public internet, and `allow` besides.
     pub fn new(allow: &[Network]) -> Self {
-        Self(Connections::new(allow))
+        Self::with_proxies(allow, Proxies::default())
+    }
+
+    pub fn with_proxies(allow: &[Network], proxies: Proxies) -> Self {
+        Self(Connections::new(allow, proxies, Unresolved::Refuse))
     }
 
     /// Sends something once.
@@ -59,10 +64,10 @@ impl Sender {
 
     /// The answer that came back, with its body still to be read.
     async fn post(&self, outgoing: Outgoing<'_>, at: i64) -> Result<Response, Fault> {
-        let client = self.0.to(outgoing.url)?;
+        let request = self.0.request(Method::POST, outgoing.url).await?;
         let id = outgoing.id.to_string();
         let message = Message { id: &id, at, body: outgoing.body.as_bytes() };
-        let mut request = client.post(outgoing.url).header(CONTENT_TYPE, media_type(outgoing.format));
+        let mut request = request.header(CONTENT_TYPE, media_type(outgoing.format));
         if outgoing.format == Format::Standard {
             for (name, value) in message.headers(outgoing.secrets) {
                 request = request.header(name, value);

@@ -2,41 +2,37 @@
 
 use std::collections::BTreeSet;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use openidconnect::AdditionalClaims;
-use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::Failure;
 
 /// The issuer of Google, which calls addresses verified that have changed hands since.
-const GOOGLE: &str = "https://accounts.google.com";
+pub(super) const GOOGLE: &str = "https://accounts.google.com";
+
+/// The fields that can name a group, where each group is an object.
+const GROUP_NAMES: [&str; 5] = ["name", "displayName", "display", "value", "id"];
 
 /// All claims of a person, by their names.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Claims {
-    #[serde(flatten)]
     all: Map<String, Value>,
 }
 
-impl AdditionalClaims for Claims {}
+impl From<Map<String, Value>> for Claims {
+    fn from(all: Map<String, Value>) -> Self {
+        Self { all }
+    }
+}
 
 impl Claims {
-    /// Those of an ID token, which was verified.
-    pub(super) fn of_token(token: &str) -> Self {
-        let payload = token.split('.').nth(1).and_then(|payload| URL_SAFE_NO_PAD.decode(payload).ok());
-        payload.and_then(|payload| serde_json::from_slice(&payload).ok()).unwrap_or_default()
-    }
-
-    /// Those of the user info. All of them are in it, the standard ones too.
-    pub(super) fn of_user_info(info: &impl Serialize) -> Self {
-        serde_json::to_value(info).and_then(serde_json::from_value).unwrap_or_default()
+    pub(super) fn subject(&self) -> Option<String> {
+        name(self.all.get("sub")?).filter(|subject| !subject.is_empty() && !subject.contains('\0'))
     }
 
     /// Whether it says all that is needed of a person.
     pub(super) fn are_complete(&self, group_claim: Option<&str>) -> bool {
-        self.has_address() && group_claim.is_none_or(|claim| self.has(claim) || self.leaves_out(claim))
+        self.has_address()
+            && group_claim.is_none_or(|claim| find(&self.all, claim) != Ok(None) || self.leaves_out(claim))
     }
 
     /// Whether it has an address, and says whether that is verified.
@@ -63,43 +59,96 @@ impl Claims {
         self.all.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
     }
 
+    /// Returns the address, and whether it's verified. The administrator vouches for those in `verified_domains`.
+    pub(super) fn email(&self, issuer: &str, verified_domains: &[String]) -> (String, bool) {
+        let is_vouched_for = |email: &str| {
+            email.rsplit_once('@').is_some_and(|(_, domain)| verified_domains.contains(&domain.trim().to_lowercase()))
+        };
+        // Entra ID, known by `tid`, sends no address for people without a mailbox. Their user name is one, which only admins set.
+        let (email, user_name) = (self.text("email"), self.text("preferred_username"));
+        if email.is_empty() && self.has("tid") && is_vouched_for(&user_name) {
+            return (user_name, true);
+        }
+        let is_verified = self.has_verified_email(issuer) || is_vouched_for(&email);
+        (email, is_verified)
+    }
+
     /// Whether the provider knows that the address is the person's. Entra ID says so in a claim of its own, which tells that
     /// the owner of the address's domain vouches for it. Google vouches for its own addresses, and for those of
     /// organizations that it hosts (`hd`).
-    pub(super) fn has_verified_email(&self, issuer: &str) -> bool {
+    fn has_verified_email(&self, issuer: &str) -> bool {
         let vouches = issuer != GOOGLE || self.has("hd") || self.text("email").to_lowercase().ends_with("@gmail.com");
         let says = |name: &str| match self.all.get(name) {
             Some(Value::Bool(is)) => *is,
             Some(Value::Number(number)) => number.as_u64() == Some(1),
-            Some(Value::String(text)) => text == "true" || text == "1",
+            Some(Value::String(text)) => text.eq_ignore_ascii_case("true") || text == "1",
             _ => false,
         };
         vouches && (says("email_verified") || says("xms_edov"))
     }
 
-    /// The groups in a claim: a list, or one text. Who is in none may have no such claim.
+    /// Returns the groups in a claim: a list, the keys of an object, or one name. Someone in no group can lack the claim.
     ///
     /// # Errors
-    /// The provider left them out because there are too many: nobody loses their teams for that.
+    /// The provider left them out because there are too many, or they can't be read. No one loses their teams for that.
     pub(super) fn groups(&self, claim: &str) -> Result<BTreeSet<String>, Failure> {
-        if self.leaves_out(claim) {
-            return Err(Failure::TooManyGroups);
+        let unreadable = || Failure::UnreadableGroups(claim.to_owned());
+        let names = |group: &Value| {
+            let names: Vec<String> = match group {
+                Value::Object(fields) => GROUP_NAMES.iter().filter_map(|field| name(fields.get(*field)?)).collect(),
+                other => name(other).into_iter().collect(),
+            };
+            if names.is_empty() { Err(unreadable()) } else { Ok(names) }
+        };
+        match find(&self.all, claim).map_err(|()| unreadable())? {
+            None if self.leaves_out(claim) => Err(Failure::TooManyGroups),
+            None => Ok(BTreeSet::new()),
+            Some(Value::Array(groups)) => {
+                Ok(groups.iter().map(names).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
+            }
+            // Lists under names, such as Keycloak's `{ "roles": […] }`, mean that the path ends too early.
+            Some(Value::Object(groups)) if groups.values().any(Value::is_array) => Err(unreadable()),
+            Some(Value::Object(groups)) => Ok(groups
+                .iter()
+                .filter(|(_, has)| !has.is_null() && **has != false)
+                .map(|(name, _)| name.clone())
+                .collect()),
+            Some(Value::String(group)) => Ok(BTreeSet::from([group.clone()])),
+            Some(_) => Err(unreadable()),
         }
-        Ok(match self.all.get(claim) {
-            Some(Value::Array(groups)) => groups.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
-            Some(Value::String(group)) => BTreeSet::from([group.clone()]),
-            _ => BTreeSet::new(),
-        })
     }
 
-    /// Whether a claim is to be fetched from somewhere else (OpenID Connect Core, section 5.6.2).
+    /// Whether the groups are to be fetched from somewhere else (OpenID Connect Core, section 5.6.2), or Entra ID says so.
     fn leaves_out(&self, claim: &str) -> bool {
-        !self.has(claim) && self.all.get("_claim_names").is_some_and(|names| names.get(claim).is_some())
+        self.all.get("_claim_names").is_some_and(|names| names.get(claim).is_some())
+            || claim == "groups" && self.all.get("hasgroups").is_some_and(|has| has == true || has == "true")
     }
 
     fn has(&self, name: &str) -> bool {
         self.all.get(name).is_some_and(|value| !value.is_null())
     }
+}
+
+/// Reads a name or an id, which can be a number.
+fn name(value: &Value) -> Option<String> {
+    match value {
+        Value::String(text) => Some(text.clone()),
+        Value::Number(number) => Some(number.to_string()),
+        _ => None,
+    }
+}
+
+/// Finds a claim by its name, or else by a dotted path. A name can contain dots, too.
+///
+/// # Errors
+/// The path leads through a value that is no object.
+fn find<'a>(claims: &'a Map<String, Value>, path: &str) -> Result<Option<&'a Value>, ()> {
+    let get = |name: &str| claims.get(name).filter(|value| !value.is_null());
+    if let Some(value) = get(path) {
+        return Ok(Some(value));
+    }
+    let step = path.rmatch_indices('.').find_map(|(dot, _)| Some((get(&path[..dot])?, &path[dot + 1..])));
+    step.map_or(Ok(None), |(inner, rest)| find(inner.as_object().ok_or(())?, rest))
 }
 
 #[cfg(test)]
@@ -109,7 +158,7 @@ mod tests {
     use super::*;
 
     fn claims(value: Value) -> Claims {
-        serde_json::from_value(value).unwrap()
+        Claims { all: serde_json::from_value(value).unwrap() }
     }
 
     #[test]
@@ -146,6 +195,25 @@ mod tests {
         assert!(groups(json!({})).unwrap().is_empty());
         let too_many = json!({ "_claim_names": { "groups": "src1" }, "_claim_sources": {} });
         assert_eq!(groups(too_many), Err(Failure::TooManyGroups));
+    }
+
+    #[test]
+    fn a_path_can_lead_through_names_with_dots_but_must_end_at_the_groups() {
+        let token = claims(json!({
+            "https://acme.example/groups": ["a"], "resource_access": { "sign.acme.example": { "roles": ["b"] } },
+            "realm_access": { "roles": ["c"] }, "flags": { "d": true, "e": false }, "name": "Di"
+        }));
+        let groups = |claim| token.groups(claim).ok().map(|groups| Vec::from_iter(groups).join(","));
+        for (claim, found) in [
+            ("https://acme.example/groups", Some("a")),
+            ("resource_access.sign.acme.example.roles", Some("b")),
+            ("resource_access.other.roles", Some("")),
+            ("flags", Some("d")),
+            ("realm_access", None),
+            ("name.groups", None),
+        ] {
+            assert_eq!(groups(claim).as_deref(), found, "{claim}");
+        }
     }
 
     #[test]

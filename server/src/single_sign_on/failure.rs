@@ -1,10 +1,7 @@
 //! Why a provider couldn't say who somebody is.
 
-use messages::outgoing::Fault;
-use openidconnect::core::{CoreErrorResponseType, CoreRequestTokenError};
-use openidconnect::{ClaimsVerificationError, ConfigurationError, RequestTokenError, UserInfoError};
-
 use crate::issuers::Unread;
+use crate::jwt::InvalidToken;
 
 /// What went wrong, with details for the log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -26,45 +23,32 @@ pub enum Failure {
     Code(String),
     /// It says who somebody is in a way that can't be trusted.
     #[error("its ID token isn't valid: {0}")]
-    Token(#[from] ClaimsVerificationError),
+    Token(#[from] InvalidToken),
     /// It left the groups out, since there are too many.
     #[error("it left out the groups, because there are too many")]
     TooManyGroups,
+    /// With the name of the claim.
+    #[error("the claim {0} has a form that can't be read as groups")]
+    UnreadableGroups(String),
 }
 
 impl Failure {
     /// What happened, and what to do, for the person who wants to log in.
     pub fn says(&self, provider: &str) -> String {
-        use ClaimsVerificationError as Bad;
         match self {
             Self::Away(_) => t!(single_sign_on.no_answer, provider),
             Self::Settings(_) => t!(single_sign_on.misconfigured, provider),
             Self::Another(_) => t!(single_sign_on.other_provider, provider),
-            Self::Nameless => {
-                t!(single_sign_on.provider_unnamed, provider)
-            }
-            Self::Code(_) => {
-                t!(single_sign_on.code_refused, provider)
-            }
-            Self::Token(Bad::Expired(_)) => {
-                t!(single_sign_on.expired, provider)
-            }
-            Self::Token(Bad::InvalidIssuer(_)) => {
-                t!(single_sign_on.other_issuer, provider)
-            }
-            Self::Token(Bad::InvalidAudience(_)) => {
-                t!(single_sign_on.other_application, provider)
-            }
-            Self::Token(Bad::InvalidNonce(_)) => {
-                t!(single_sign_on.other_login, provider)
-            }
-            Self::Token(Bad::SignatureVerification(_)) => {
-                t!(single_sign_on.bad_signature, provider)
-            }
-            Self::Token(_) => {
-                t!(single_sign_on.unusable, provider)
-            }
+            Self::Nameless => t!(single_sign_on.provider_unnamed, provider),
+            Self::Code(_) => t!(single_sign_on.code_refused, provider),
+            Self::Token(InvalidToken::Expired | InvalidToken::NotYetValid) => t!(single_sign_on.expired, provider),
+            Self::Token(InvalidToken::Issuer(_)) => t!(single_sign_on.other_issuer, provider),
+            Self::Token(InvalidToken::Audience(_)) => t!(single_sign_on.other_application, provider),
+            Self::Token(InvalidToken::Nonce) => t!(single_sign_on.other_login, provider),
+            Self::Token(InvalidToken::Signature) => t!(single_sign_on.bad_signature, provider),
+            Self::Token(InvalidToken::Unreadable) => t!(single_sign_on.unusable, provider),
             Self::TooManyGroups => t!(single_sign_on.too_many_groups, provider),
+            Self::UnreadableGroups(_) => t!(single_sign_on.unreadable_groups, provider),
         }
     }
 }
@@ -74,37 +58,6 @@ impl From<Unread> for Failure {
         match error {
             Unread::Away(why) => Self::Away(why),
             Unread::Unusable(why) => Self::Settings(why),
-        }
-    }
-}
-
-impl From<ConfigurationError> for Failure {
-    fn from(error: ConfigurationError) -> Self {
-        Self::Settings(error.to_string())
-    }
-}
-
-impl From<CoreRequestTokenError<Fault>> for Failure {
-    fn from(error: CoreRequestTokenError<Fault>) -> Self {
-        match error {
-            RequestTokenError::Request(fault) => Self::Away(fault.to_string()),
-            RequestTokenError::ServerResponse(refused) if *refused.error() == CoreErrorResponseType::InvalidGrant => {
-                Self::Code(refused.to_string())
-            }
-            RequestTokenError::ServerResponse(refused) => Self::Settings(refused.to_string()),
-            RequestTokenError::Parse(error, _) => Self::Settings(error.to_string()),
-            RequestTokenError::Other(why) => Self::Away(why),
-        }
-    }
-}
-
-impl From<UserInfoError<Fault>> for Failure {
-    fn from(error: UserInfoError<Fault>) -> Self {
-        match error {
-            UserInfoError::ClaimsVerification(error) => Self::Token(error),
-            UserInfoError::Request(fault) => Self::Away(fault.to_string()),
-            UserInfoError::Response(status, _, why) => Self::Away(format!("{why} ({status})")),
-            other => Self::Settings(other.to_string()),
         }
     }
 }

@@ -2,12 +2,13 @@
 //! can do, is decided by `service::accounts::providers`. The routes are in `web::single_sign_on`.
 
 mod claims;
+mod endpoints;
 mod failure;
 mod provider;
 mod settings;
 
 pub use failure::Failure;
-pub use provider::{Answer, Identified, Provider, Question};
+pub use provider::{Answer, Identified, Prompt, Provider, Question};
 pub use settings::{BadSignOn, ProviderSettings};
 
 use std::sync::Arc;
@@ -16,7 +17,8 @@ use service::System;
 use service::accounts::providers;
 
 use crate::config::Config;
-use crate::outgoing::connections::Connections;
+use crate::outgoing::Proxies;
+use crate::outgoing::connections::{Connections, Unresolved};
 
 /// The providers of this server; cheap to clone.
 #[derive(Clone, Debug, Default)]
@@ -35,7 +37,7 @@ impl SignOn {
         if settings.disable_passwords && providers.is_empty() {
             return Err(BadSignOn::NoWayIn);
         }
-        let connections = Connections::new(&settings.oidc_networks);
+        let connections = Connections::new(&settings.oidc_networks, Proxies::from_env(), Unresolved::Allow);
         let providers = providers.into_iter().map(|provider| Provider::new(provider, connections.clone()));
         Ok(Self { providers: providers.collect() })
     }

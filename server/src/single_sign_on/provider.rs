@@ -4,36 +4,33 @@ use std::time::Duration;
 
 use chrono::TimeDelta;
 use governance::Timestamp;
-use messages::outgoing::Fault;
-use openidconnect::core::{
-    CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreGenderClaim, CoreIdToken, CoreIdTokenClaims,
-};
-use openidconnect::{
-    AuthType, AuthorizationCode, ClaimsVerificationError, CsrfToken, EndpointMaybeSet, EndpointNotSet, EndpointSet,
-    LogoutRequest, Nonce, OAuth2TokenResponse, PkceCodeChallenge, PkceCodeVerifier, ProviderMetadataWithLogout,
-    RedirectUrl, Scope, SignatureVerificationError, TokenResponse, UserInfoClaims, UserInfoError,
-};
+use openidconnect::{CsrfToken, JwsSigningAlgorithm, Nonce, PkceCodeChallenge};
 use serde::{Deserialize, Serialize};
 use service::accounts::providers::{self, Identity};
 
-use super::claims::Claims;
+use super::claims::{Claims, GOOGLE};
+use super::endpoints::Endpoints;
 use super::{Failure, ProviderSettings};
 use crate::issuers::{Issuers, Published};
+use crate::jwt::{InvalidToken, Jwt, MAX_CLOCK_SKEW};
 use crate::outgoing::connections::Connections;
 
 /// How long a provider is waited for where people want to leave.
-const PATIENCE_TO_LEAVE: Duration = Duration::from_secs(2);
-/// By how much the clocks of both servers can differ.
-const SKEW: TimeDelta = TimeDelta::minutes(2);
-/// The longest ID token that fits into an address, in bytes.
-const HINT_MOST: usize = 4000;
+const LOGOUT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The longest ID token that fits into an address.
+const MAX_HINT_BYTES: usize = 4000;
+/// The `max_age` of a fresh login, in seconds. Some providers take 0 for none, or ask again and again.
+const FRESH_MAX_AGE: &str = "60";
+/// The `claims` parameter that asks for the time of the login, without asking for a new login.
+const AUTH_TIME_CLAIM: &str = r#"{"id_token":{"auth_time":{"essential":true}}}"#;
 
-/// What a provider says of itself, with its keys.
-type Metadata = ProviderMetadataWithLogout;
-
-/// A client of a provider, made of what it says of itself.
-type Client =
-    CoreClient<EndpointSet, EndpointNotSet, EndpointNotSet, EndpointNotSet, EndpointMaybeSet, EndpointMaybeSet>;
+/// What a provider is to ask of someone who is still logged in there.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Prompt {
+    Nothing,
+    OtherAccount,
+    FreshLogin,
+}
 
 /// A provider, and what is known of it.
 #[derive(Debug)]
@@ -79,6 +76,8 @@ impl Answer {
 pub struct Identified {
     pub identity: Identity,
     pub token: String,
+    /// When they last logged in at the provider, if it says so. A provider can answer from a session that is days old.
+    pub authenticated_at: Option<Timestamp>,
 }
 
 impl Provider {
@@ -96,21 +95,47 @@ impl Provider {
     ///
     /// # Errors
     /// It can't be reached, or isn't set up correctly.
-    pub async fn ask(&self, address: &str, now: Timestamp) -> Result<(String, Question), Failure> {
-        let client = self.client(self.metadata(now).await?, address)?;
+    pub async fn ask(&self, address: &str, prompt: Prompt, now: Timestamp) -> Result<(String, Question), Failure> {
+        let published = self.issuers.published(self.settings.issuer.as_str(), now).await?;
+        let endpoints = Endpoints(&published);
         let (challenge, verifier) = PkceCodeChallenge::new_random_sha256();
-        let (url, state, nonce) = client
-            .authorize_url(CoreAuthenticationFlow::AuthorizationCode, CsrfToken::new_random, Nonce::new_random)
-            .add_scopes(["profile", "email"].map(|scope| Scope::new(scope.to_owned())))
-            .add_scopes(self.settings.scopes.iter().cloned())
-            .set_pkce_challenge(challenge)
-            .url();
         let question = Question {
-            state: state.secret().clone(),
-            nonce: nonce.secret().clone(),
-            verifier: verifier.secret().clone(),
+            state: CsrfToken::new_random().into_secret(),
+            nonce: Nonce::new_random().secret().clone(),
+            verifier: verifier.into_secret(),
         };
-        Ok((url.to_string(), question))
+        let scopes =
+            ["openid", "profile", "email"].into_iter().chain(self.settings.scopes.iter().map(|scope| scope.as_str()));
+        let scopes = scopes.collect::<Vec<_>>().join(" ");
+        let mut parameters = vec![
+            ("response_type", "code"),
+            ("client_id", self.settings.client_id.as_str()),
+            ("redirect_uri", address),
+            ("scope", &scopes),
+            ("state", &question.state),
+            ("nonce", &question.nonce),
+            ("code_challenge", challenge.as_str()),
+            ("code_challenge_method", "S256"),
+        ];
+        // Google never asks for a new login, and lists neither of the two parameters that it takes.
+        let is_google = self.settings.issuer.as_str() == GOOGLE;
+        let can_select = is_google || endpoints.supports("prompt_values_supported", "select_account");
+        match prompt {
+            Prompt::Nothing => {}
+            Prompt::OtherAccount => parameters.push(("prompt", if can_select { "select_account" } else { "login" })),
+            Prompt::FreshLogin => {
+                parameters.extend([
+                    ("prompt", if is_google { "select_account" } else { "login" }),
+                    ("max_age", FRESH_MAX_AGE),
+                ]);
+            }
+        }
+        if is_google || published.about["claims_parameter_supported"] == true {
+            parameters.push(("claims", AUTH_TIME_CLAIM));
+        }
+        let mut url = endpoints.url("authorization_endpoint")?;
+        url.query_pairs_mut().extend_pairs(parameters);
+        Ok((url.into(), question))
     }
 
     /// Who somebody is, by the code with which they came back.
@@ -118,95 +143,74 @@ impl Provider {
     /// # Errors
     /// The provider refuses the code, or what it says can't be trusted.
     pub async fn identify(&self, answer: Answer, question: &Question, now: Timestamp) -> Result<Identified, Failure> {
-        let published = self.issuers.published(self.settings.issuer.as_str(), now).await?;
-        answer.check(&published, self.settings.issuer.as_str())?;
-        let client = self.client(metadata(&published)?, &answer.address)?;
-        let tokens = client
-            .exchange_code(AuthorizationCode::new(answer.code))?
-            .set_pkce_verifier(PkceCodeVerifier::new(question.verifier.clone()))
-            .request_async(&self.connections)
-            .await?;
-        let missing = || Failure::Settings("it sent no ID token".to_owned());
-        let token = tokens.id_token().ok_or_else(missing)?;
-        let nonce = Nonce::new(question.nonce.clone());
-        let verified = match verified(&client, token, &nonce, now) {
-            // It has new keys.
-            Err(ClaimsVerificationError::SignatureVerification(SignatureVerificationError::NoMatchingKey)) => {
-                let issuer = self.settings.issuer.as_str();
-                let published = self.issuers.published_anew(issuer, TimeDelta::zero(), now).await?;
-                let client = self.client(metadata(&published)?, &answer.address)?;
-                verified(&client, token, &nonce, now)?
-            }
-            verified => verified?,
-        };
+        let (settings, issuer) = (&self.settings, self.settings.issuer.as_str());
+        let published = self.issuers.published(issuer, now).await?;
+        answer.check(&published, issuer)?;
+        let endpoints = Endpoints(&published);
+        let fields =
+            [("code", answer.code.as_str()), ("redirect_uri", &answer.address), ("code_verifier", &question.verifier)];
+        let tokens = endpoints.exchange(&self.connections, settings, fields).await?;
+        let token = Jwt::parse(&tokens.id_token)?;
+        self.verify(&token, endpoints, question, now).await?;
 
-        let subject = verified.subject();
-        let token = token.to_string();
-        let mut claims = Claims::of_token(&token);
-        let group_claim = self.settings.group_claim.as_deref();
-        if !claims.are_complete(group_claim) && client.user_info_url().is_some() {
-            let request = client.user_info(tokens.access_token().clone(), Some(subject.clone()))?;
-            let info: Result<UserInfoClaims<Claims, CoreGenderClaim>, UserInfoError<Fault>> =
-                request.request_async(&self.connections).await;
-            claims = claims.with(Claims::of_user_info(&info?));
+        let authenticated_at = token.time("auth_time").filter(|at| *at <= now + MAX_CLOCK_SKEW).map(|at| at.min(now));
+        let mut claims = Claims::from(token.claims);
+        let subject = claims.subject().ok_or(InvalidToken::Unreadable)?;
+        let group_claim = settings.group_claim.as_deref();
+        if !claims.are_complete(group_claim)
+            && let Some(info) = endpoints.user_info(&self.connections, &tokens).await?.map(Claims::from)
+        {
+            if info.subject().as_ref() != Some(&subject) {
+                return Err(Failure::Settings("its user info is about someone else than its ID token".to_owned()));
+            }
+            claims = claims.with(info);
         }
-        let identity = Identity {
-            issuer: self.settings.issuer.as_str().to_owned(),
-            subject: subject.as_str().to_owned(),
-            email: claims.text("email"),
-            is_verified: claims.has_verified_email(self.settings.issuer.as_str()),
-            name: claims.text("name"),
-            groups: group_claim.map(|claim| claims.groups(claim)).transpose()?,
+        let (email, is_verified) = claims.email(issuer, &settings.verified_domains);
+        let groups = group_claim.map(|claim| claims.groups(claim)).transpose()?;
+        let identity =
+            Identity { issuer: issuer.to_owned(), subject, email, is_verified, name: claims.text("name"), groups };
+        Ok(Identified { identity, token: tokens.id_token, authenticated_at })
+    }
+
+    /// Checks that an ID token is from this provider, for this server and this question, and still valid.
+    async fn verify(
+        &self,
+        token: &Jwt,
+        endpoints: Endpoints<'_>,
+        question: &Question,
+        now: Timestamp,
+    ) -> Result<(), Failure> {
+        let ProviderSettings { issuer, client_id, client_secret, .. } = &self.settings;
+        if token.text("iss") != Some(issuer) {
+            return Err(InvalidToken::Issuer(token.text("iss").unwrap_or_default().to_owned()).into());
+        }
+        // Zitadel always adds its project as an audience. `azp` then says whose token it is.
+        let (audiences, issued_to) = (token.audiences(), token.text("azp"));
+        let is_ours = issued_to.map_or(audiences.len() == 1, |client| client == client_id.as_str());
+        if !is_ours || !audiences.contains(&client_id.as_str()) {
+            return Err(InvalidToken::Audience(format!("{audiences:?}, with azp {issued_to:?}")).into());
+        }
+        let algorithm = serde_json::to_value(token.algorithm()).unwrap_or_default();
+        let is_signed = if token.algorithm().uses_shared_secret() {
+            token.is_signed_with_secret(client_secret.secret())
+        } else {
+            self.issuers.has_signed(issuer, token, TimeDelta::zero(), now).await?
         };
-        Ok(Identified { identity, token })
+        if !is_signed || algorithm != "RS256" && !endpoints.supports("id_token_signing_alg_values_supported", algorithm)
+        {
+            return Err(InvalidToken::Signature.into());
+        }
+        token.check_time(now, MAX_CLOCK_SKEW)?;
+        if token.text("nonce") == Some(&question.nonce) { Ok(()) } else { Err(InvalidToken::Nonce.into()) }
     }
 
     /// Where people can end their session at the provider, too, if it offers that.
     pub async fn farewell(&self, token: &str, now: Timestamp) -> Option<String> {
-        let metadata = tokio::time::timeout(PATIENCE_TO_LEAVE, self.metadata(now)).await.ok()?.ok()?;
-        let endpoint = metadata.additional_metadata().end_session_endpoint.clone()?;
-        let request = LogoutRequest::from(endpoint).set_client_id(self.settings.client_id.clone());
-        let hint: Option<CoreIdToken> = if token.len() > HINT_MOST { None } else { token.parse().ok() };
-        let request = match &hint {
-            Some(hint) => request.set_id_token_hint(hint),
-            None => request,
-        };
-        Some(request.http_get_url().to_string())
+        let published = self.issuers.published(self.settings.issuer.as_str(), now);
+        let published = tokio::time::timeout(LOGOUT_TIMEOUT, published).await.ok()?.ok()?;
+        let mut url = Endpoints(&published).url("end_session_endpoint").ok()?;
+        let hint = (token.len() <= MAX_HINT_BYTES).then_some(("id_token_hint", token));
+        url.query_pairs_mut().extend_pairs(hint).append_pair("client_id", &self.settings.client_id);
+        Some(url.into())
     }
-
-    async fn metadata(&self, now: Timestamp) -> Result<Metadata, Failure> {
-        let published = self.issuers.published(self.settings.issuer.as_str(), now).await?;
-        metadata(&published)
-    }
-
-    fn client(&self, metadata: Metadata, address: &str) -> Result<Client, Failure> {
-        let settings = &self.settings;
-        // Where a provider doesn't say how it wants to know its clients, it takes what the standard says.
-        let takes = |method| metadata.token_endpoint_auth_methods_supported().is_none_or(|all| all.contains(&method));
-        let by_body = !takes(CoreClientAuthMethod::ClientSecretBasic) && takes(CoreClientAuthMethod::ClientSecretPost);
-        let secret = Some(settings.client_secret.clone());
-        let client = CoreClient::from_provider_metadata(metadata, settings.client_id.clone(), secret);
-        let client = client.set_auth_type(if by_body { AuthType::RequestBody } else { AuthType::BasicAuth });
-        let address = RedirectUrl::new(address.to_owned()).map_err(|error| Failure::Settings(error.to_string()))?;
-        Ok(client.set_redirect_uri(address))
-    }
-}
-
-/// What a provider says of itself, as a client needs it.
-fn metadata(published: &Published) -> Result<Metadata, Failure> {
-    let metadata = Metadata::deserialize(&published.about).map_err(|error| Failure::Settings(error.to_string()))?;
-    Ok(metadata.set_jwks(published.keys.clone()))
-}
-
-/// The claims of an ID token from this provider, for this server and this question, that is still valid.
-fn verified<'a>(
-    client: &Client,
-    token: &'a CoreIdToken,
-    nonce: &Nonce,
-    now: Timestamp,
-) -> Result<&'a CoreIdTokenClaims, ClaimsVerificationError> {
-    let issued =
-        move |at: Timestamp| if at <= now + SKEW { Ok(()) } else { Err(format!("issued at {at}, later than now")) };
-    let verifier = client.id_token_verifier().set_time_fn(move || now - SKEW).set_issue_time_verifier_fn(issued);
-    token.claims(&verifier, nonce)
 }

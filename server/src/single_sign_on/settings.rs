@@ -24,7 +24,10 @@ pub struct ProviderSettings {
     /// The domains whose people can log in with it; any if there are none.
     #[serde(default)]
     pub email_domains: Vec<String>,
-    /// The claim that lists a person's groups.
+    /// The domains whose addresses count as verified, whatever it says.
+    #[serde(default)]
+    pub verified_domains: Vec<String>,
+    /// The claim that lists a person's groups, or the dotted path to it.
     #[serde(default)]
     pub group_claim: Option<String>,
     /// What to ask for besides `openid`, `profile` and `email`.
@@ -74,7 +77,9 @@ pub(super) fn providers(settings: &SingleSignOn) -> Result<Vec<ProviderSettings>
     let mut seen = BTreeSet::new();
     for provider in &mut providers {
         provider.name = provider.name.trim().to_owned();
-        provider.email_domains = provider.email_domains.iter().filter_map(|domain| domain_of(domain)).collect();
+        for domains in [&mut provider.email_domains, &mut provider.verified_domains] {
+            *domains = domains.iter().filter_map(|domain| domain_of(domain)).collect();
+        }
         provider.group_claim = provider.group_claim.take().filter(|claim| !claim.trim().is_empty());
         let key = provider.described().key();
         if key.is_empty() {
@@ -108,6 +113,7 @@ fn by_flags(settings: &SingleSignOn) -> Result<Option<ProviderSettings>, BadSign
         client_id: ClientId::new(id.ok_or(BadSignOn::Incomplete("COUNTERSIGN_OIDC_CLIENT_ID"))?),
         client_secret: ClientSecret::new(secret.ok_or(BadSignOn::Incomplete("COUNTERSIGN_OIDC_CLIENT_SECRET"))?),
         email_domains: settings.oidc_email_domains.clone(),
+        verified_domains: settings.oidc_verified_domains.clone(),
         group_claim: settings.oidc_group_claim.clone(),
         scopes: settings.oidc_scopes.iter().filter(|scope| !scope.is_empty()).cloned().map(Scope::new).collect(),
     }))

@@ -1,8 +1,9 @@
-//! Logging in with a provider: there and back again. Whatever goes wrong is told on the page where the way began, where
-//! people can still log in with their password.
+//! Logging in with a provider: there and back again. For someone who is logged in, the same way links their account, or
+//! proves that they are there. Whatever goes wrong is shown on the page where the way began.
 
 use app::form::{Farewell, Flash, Refusal, action};
 use app::server_functions::accounts::LogIn;
+use app::server_functions::factors::Confirm;
 use app::server_functions::invitations::AcceptInvitation;
 use app::session::Visit;
 use app::{Refused, page};
@@ -10,19 +11,36 @@ use axum::extract::{Path, Query, State};
 use axum::response::Redirect;
 use chrono::TimeDelta;
 use governance::Timestamp;
+use governance::ids::LoginId;
 use serde::{Deserialize, Serialize};
-use service::accounts::providers;
+use service::Error;
+use service::accounts::{factors, providers};
 use tower_sessions::Session;
 
 use super::flash;
 use crate::config::Config;
-use crate::single_sign_on::{Answer, Failure, Provider, Question};
+use crate::single_sign_on::{Answer, Failure, Prompt, Provider, Question};
 use crate::state::AppState;
 
 /// How long a login at a provider can take.
 const LASTS: TimeDelta = TimeDelta::minutes(15);
 /// How many logins can be on their way in one browser; older ones make way.
 const MOST: usize = 5;
+/// Where a session notes that its last account was refused, so that the provider is asked for another.
+const ACCOUNT_REFUSED: &str = "provider-account-refused";
+/// The most characters of a provider's error that are logged.
+const MAX_ERROR_CHARS: usize = 500;
+
+/// Why someone goes to a provider.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+enum Purpose {
+    #[default]
+    LogIn,
+    /// They are logged in, and have no account there yet.
+    Link,
+    /// They are logged in, and prove that it's them.
+    Confirm,
+}
 
 /// Where a login begins, and what it is for.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,6 +58,8 @@ struct Attempt {
     issuer: String,
     question: Question,
     aim: Aim,
+    #[serde(default)]
+    purpose: Purpose,
     at: Timestamp,
 }
 
@@ -67,6 +87,7 @@ pub struct Back {
     state: String,
     code: Option<String>,
     error: Option<String>,
+    error_description: Option<String>,
     /// The provider, where it says who it is (RFC 9207).
     iss: Option<String>,
 }
@@ -84,15 +105,37 @@ pub async fn begin(
         let provider = state.sign_on.named(&key).ok_or_else(gone)?;
         providers::attempt(&state.system, visit.address())?;
         let now = state.system.now();
-        let asked = provider.ask(&address(&state.config), now).await;
+        let purpose = purpose(&visit, &key, &aim).await?;
+        let was_refused = session.get(ACCOUNT_REFUSED).await.map_err(internal)? == Some(true);
+        let prompt = match purpose {
+            Purpose::Link | Purpose::Confirm => Prompt::FreshLogin,
+            Purpose::LogIn if was_refused => Prompt::OtherAccount,
+            Purpose::LogIn => Prompt::Nothing,
+        };
+        let asked = provider.ask(&address(&state.config), prompt, now).await;
         let (url, question) = asked.map_err(|failure| told(provider, &failure))?;
-        let attempt = Attempt { issuer: provider.described().issuer, question, aim: aim.clone(), at: now };
+        let attempt = Attempt { issuer: provider.described().issuer, question, aim: aim.clone(), purpose, at: now };
         keep(&session, attempt).await?;
         Ok::<_, Refused>(url)
     };
     match asked.await {
         Ok(url) => Redirect::to(&url),
-        Err(refused) => refuse(&session, aim, refused).await,
+        Err(refused) => refuse(&visit, &session, aim, refused).await,
+    }
+}
+
+async fn purpose(visit: &Visit, provider: &str, aim: &Aim) -> Result<Purpose, Error> {
+    let Some(login) = holder(visit).await.filter(|_| aim.invitation.is_none()) else { return Ok(Purpose::LogIn) };
+    let accounts = providers::linked(visit.system(), login).await?;
+    let is_linked = accounts.iter().any(|linked| linked.key == provider && linked.account.is_some());
+    Ok(if is_linked { Purpose::Confirm } else { Purpose::Link })
+}
+
+/// Returns who is logged in, unless they were deactivated everywhere since.
+async fn holder(visit: &Visit) -> Option<LoginId> {
+    match visit.caller().await {
+        Ok(_) | Err(Error::SecondFactorMissing) => visit.login().await.ok(),
+        Err(_) => None,
     }
 }
 
@@ -105,11 +148,11 @@ pub async fn finish(
 ) -> Redirect {
     let Some(attempt) = take(&session, &back.state, state.system.now()).await else {
         let says = t!(single_sign_on.login_used);
-        return refuse(&session, Aim::default(), Refused::new(422, says)).await;
+        return refuse(&visit, &session, Aim::default(), Refused::new(422, says)).await;
     };
     match entered(&state, &visit, &session, &attempt, back).await {
         Ok(()) => Redirect::to(page::local(&attempt.aim.next)),
-        Err(refused) => refuse(&session, attempt.aim, refused).await,
+        Err(refused) => refuse(&visit, &session, attempt.aim, refused).await,
     }
 }
 
@@ -123,19 +166,42 @@ async fn entered(
     let provider = state.sign_on.with_issuer(&attempt.issuer).ok_or_else(gone)?;
     let name = provider.described().name;
     let Some(code) = back.code else {
-        let error = back.error.unwrap_or_default();
-        tracing::warn!(provider = name, error, "a provider didn't log someone in");
+        let [error, description] = [back.error, back.error_description]
+            .map(|text| String::from_iter(text.unwrap_or_default().chars().take(MAX_ERROR_CHARS)));
+        tracing::warn!(provider = name, error, description, "a provider didn't log someone in");
+        if error == "access_denied" {
+            session.insert(ACCOUNT_REFUSED, true).await.map_err(internal)?;
+        }
         return Err(Refused::new(422, t!(single_sign_on.not_logged_in, provider = name)));
     };
     let answer = Answer { code, address: address(&state.config), issuer: back.iss };
     let identified = provider.identify(answer, &attempt.question, state.system.now()).await;
     let identified = identified.map_err(|failure| told(provider, &failure))?;
+    let holder = holder(visit).await;
+    if attempt.purpose == Purpose::Link {
+        let login = holder.ok_or_else(|| Refused::new(422, t!(single_sign_on.login_used)))?;
+        providers::link(&state.system, login, &identified.identity, visit.proof().await?).await?;
+        let notice = t!(single_sign_on.linked, provider = name);
+        flash::put(session, &Flash { notice: Some(notice), ..Flash::default() }).await;
+        return Ok(());
+    }
     let invitation = attempt.aim.invitation.as_deref();
-    let holder = visit.login().await.ok();
-    let signed_in = providers::sign_in(&state.system, identified.identity, invitation, holder).await?;
-    visit.sign_in_with_provider(signed_in).await?;
-    let entered = Entered { issuer: attempt.issuer.clone(), token: identified.token, at: Some(state.system.now()) };
-    session.insert(Entered::KEY, entered).await.map_err(internal)
+    let signed_in = providers::sign_in(&state.system, identified.identity, invitation, holder).await;
+    if matches!(signed_in, Err(Error::Conflict(_))) {
+        session.insert(ACCOUNT_REFUSED, true).await.map_err(internal)?;
+    }
+    let signed_in = signed_in?;
+    visit.sign_in_with_provider(signed_in, identified.authenticated_at).await?;
+    let now = state.system.now();
+    let entered = Entered { issuer: attempt.issuer.clone(), token: identified.token, at: Some(now) };
+    session.insert(Entered::KEY, entered).await.map_err(internal)?;
+
+    let is_proved = visit.proof().await?.is_some_and(|proof| proof.counts(now));
+    if attempt.purpose == Purpose::Confirm && !is_proved && !factors::any(&state.system, signed_in.login).await? {
+        tracing::warn!(provider = name, auth_time = ?identified.authenticated_at, "a provider sent no recent auth_time");
+        show(session, action::<Confirm>(), Refused::new(422, t!(single_sign_on.not_fresh, provider = name))).await;
+    }
+    Ok(())
 }
 
 /// Where somebody who logged in with a provider can end their session there, too.
@@ -159,14 +225,21 @@ fn told(provider: &Provider, failure: &Failure) -> Refused {
 }
 
 /// Leads back to where the way began, which says why it ended.
-async fn refuse(session: &Session, aim: Aim, refused: Refused) -> Redirect {
+async fn refuse(visit: &Visit, session: &Session, aim: Aim, refused: Refused) -> Redirect {
     let (form, page) = match &aim.invitation {
         Some(secret) => (action::<AcceptInvitation>(), format!("/invitations/{secret}")),
+        // The login page would send them on, without the reason.
+        None if visit.caller().await.is_ok() => (action::<LogIn>(), "/account#single-sign-on".to_owned()),
         None => (action::<LogIn>(), page::login_address(page::local(&aim.next))),
     };
+    show(session, form, refused).await;
+    Redirect::to(page::local(&page))
+}
+
+/// Shows a refusal on the next page, as that of a form.
+async fn show(session: &Session, form: &str, refused: Refused) {
     let refusal = Refusal { form: form.to_owned(), values: Vec::new(), refused };
     flash::put(session, &Flash { refusal: Some(refusal), ..Flash::default() }).await;
-    Redirect::to(page::local(&page))
 }
 
 async fn keep(session: &Session, attempt: Attempt) -> Result<(), Refused> {
@@ -191,5 +264,5 @@ fn gone() -> Refused {
 }
 
 fn internal(error: tower_sessions::session::Error) -> Refused {
-    service::Error::internal(error).into()
+    Error::internal(error).into()
 }

@@ -1,5 +1,8 @@
 //! Logging in with a provider, as a browser without script does it.
 
+mod claims;
+mod linking;
+mod proof;
 mod provider;
 
 use std::collections::BTreeMap;

@@ -27,9 +27,13 @@ struct Desk {
     issuer: String,
     /// The number of the key with which it signs. Only that one is published.
     key: u8,
+    /// The number in the id of that key.
+    key_id: u8,
     /// The ID token that a code gets, once, and the PKCE challenge that goes with it.
     codes: BTreeMap<String, (String, String)>,
     user_info: Value,
+    /// The `expires_in` of its token responses.
+    expires_in: Value,
     is_down: bool,
     /// Whether it says that it names itself in its answers.
     names_itself: bool,
@@ -37,20 +41,20 @@ struct Desk {
     seen: Vec<&'static str>,
 }
 
-/// The key with a number.
-fn key(number: u8) -> CoreEdDsaPrivateSigningKey {
+/// The key with a number, under the id with the number `id`.
+fn key(number: u8, id: u8) -> CoreEdDsaPrivateSigningKey {
     // What stands before an Ed25519 key in PKCS #8.
     let mut der = vec![0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
     der.extend([number; 32]);
     let pem = format!("-----BEGIN PRIVATE KEY-----\n{}\n-----END PRIVATE KEY-----\n", STANDARD.encode(der));
-    CoreEdDsaPrivateSigningKey::from_ed25519_pem(&pem, Some(JsonWebKeyId::new(format!("key-{number}")))).unwrap()
+    CoreEdDsaPrivateSigningKey::from_ed25519_pem(&pem, Some(JsonWebKeyId::new(format!("key-{id}")))).unwrap()
 }
 
 /// An ID token with these claims, which says that it is signed with one key, and is signed with another.
 fn token(claims: &Value, named: u8, used: u8) -> String {
     let header = json!({ "alg": "EdDSA", "typ": "JWT", "kid": format!("key-{named}") });
     let signed = [header.to_string(), claims.to_string()].map(|part| URL_SAFE_NO_PAD.encode(part)).join(".");
-    let signature = key(used).sign(&CoreJwsSigningAlgorithm::EdDsa, signed.as_bytes()).unwrap();
+    let signature = key(used, named).sign(&CoreJwsSigningAlgorithm::EdDsa, signed.as_bytes()).unwrap();
     format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
 }
 
@@ -61,8 +65,10 @@ impl Provider {
         let desk = Desk {
             issuer: issuer.clone(),
             key: 1,
+            key_id: 1,
             codes: BTreeMap::new(),
             user_info: Value::Null,
+            expires_in: json!(300),
             is_down: false,
             names_itself: false,
             seen: Vec::new(),
@@ -88,19 +94,29 @@ impl Provider {
     pub fn code_signed(&self, claims: &Value, challenge: &str, with: u8) -> String {
         let mut desk = self.desk.lock().unwrap();
         let code = format!("code-{}", desk.codes.len() + desk.seen.len());
-        let token = token(claims, desk.key, with);
+        let token = token(claims, desk.key_id, with);
         desk.codes.insert(code.clone(), (token, challenge.to_owned()));
         code
     }
 
     /// Signs with a new key from now on, and forgets the old one.
     pub fn rotate(&self) {
+        self.replace_key();
+        self.desk.lock().unwrap().key_id += 1;
+    }
+
+    /// Signs with a new key that has the id of the old one.
+    pub fn replace_key(&self) {
         self.desk.lock().unwrap().key += 1;
     }
 
     /// What the user info says from now on.
     pub fn set_user_info(&self, claims: Value) {
         self.desk.lock().unwrap().user_info = claims;
+    }
+
+    pub fn set_expires_in(&self, value: Value) {
+        self.desk.lock().unwrap().expires_in = value;
     }
 
     /// Whether it answers.
@@ -146,7 +162,7 @@ async fn configuration(State(desk): Shared) -> Response {
 async fn keys(State(desk): Shared) -> Json<CoreJsonWebKeySet> {
     let mut desk = desk.lock().unwrap();
     desk.seen.push("keys");
-    Json(CoreJsonWebKeySet::new(vec![key(desk.key).as_verification_key()]))
+    Json(CoreJsonWebKeySet::new(vec![key(desk.key, desk.key_id).as_verification_key()]))
 }
 
 async fn exchange(State(desk): Shared, headers: HeaderMap, Form(form): Form<BTreeMap<String, String>>) -> Response {
@@ -159,7 +175,7 @@ async fn exchange(State(desk): Shared, headers: HeaderMap, Form(form): Form<BTre
     let challenge = PkceCodeChallenge::from_code_verifier_sha256(&verifier);
     match known.filter(|(_, wanted)| wanted == challenge.as_str()) {
         Some((token, _)) => {
-            Json(json!({ "access_token": "access", "token_type": "Bearer", "expires_in": 300, "id_token": token }))
+            Json(json!({ "access_token": "access", "token_type": "Bearer", "expires_in": desk.expires_in, "id_token": token }))
                 .into_response()
         }
         None => (StatusCode::BAD_REQUEST, Json(json!({ "error": "invalid_grant" }))).into_response(),

@@ -1,29 +1,42 @@
 //! The provider accounts with which the reader logs in.
 
-use leptos::either::Either;
+use leptos::either::EitherOf3;
 use leptos::prelude::*;
 use service::accounts::providers::Linked;
 use words::view;
 
-use crate::kit::{Card, Cell, Column, Row, Table};
+use crate::form;
+use crate::kit::{Card, Cell, Column, ErrorSummary, Row, Table};
 use crate::moment::Moment;
+use crate::server_functions::accounts::LogIn;
 
 /// Each provider, and the reader's account there.
 #[component]
 pub fn LinkedCard(
     /// All providers of the server. Without any, there is no card.
     linked: Vec<Linked>,
+    /// Whether the reader confirmed lately that it's them, which a new link needs.
+    is_confirmed: bool,
     moment: Moment,
 ) -> impl IntoView {
     let rows: Vec<_> = linked
         .into_iter()
         .map(|linked| {
             let (account, used) = match linked.account {
-                Some((email, at)) => (Either::Left(email), moment.ago(at)),
+                Some((email, at)) if email.is_empty() => (EitherOf3::A(t!(account.linked).to_owned()), moment.ago(at)),
+                Some((email, at)) => (EitherOf3::A(email), moment.ago(at)),
+                None if !is_confirmed => {
+                    let ask = view! {
+                        <span>
+                            {rich!(account.confirm_to_link, link = <a class="link" href="#second-factor">{t!(account.confirm_first_link)}</a>)}
+                        </span>
+                    };
+                    (EitherOf3::C(ask), t!(account.provider_never_used).into_any())
+                }
                 None => {
                     let href = format!("/login/with/{}?next=%2Faccount", linked.key);
                     (
-                        Either::Right(view! { <a class="link" href=href>{t!(account.link_account)}</a> }),
+                        EitherOf3::B(view! { <a class="link" href=href>{t!(account.link_account)}</a> }),
                         t!(account.provider_never_used).into_any(),
                     )
                 }
@@ -39,6 +52,9 @@ pub fn LinkedCard(
         .collect();
     let columns =
         [t!(account.provider), t!(account.provider_account), t!(account.provider_last_used)].map(Column::text).to_vec();
+    let errors = form::of::<LogIn>().problems(&[]);
+    let refusal = (!errors.is_empty())
+        .then(|| view! { <div class="p-4"><ErrorSummary title=t!(account.provider_refused) errors /></div> });
     (!rows.is_empty()).then(|| {
         view! {
             <Card
@@ -47,6 +63,7 @@ pub fn LinkedCard(
                 description=t!(account.single_sign_on_description)
                 flush=true
             >
+                {refusal}
                 <Table caption=t!(account.single_sign_on) columns>{rows}</Table>
             </Card>
         }

@@ -81,7 +81,7 @@ pub fn AccountPage() -> impl IntoView {
                         {mail.then(|| view! { <EmailCard email verified has_password is_confirmed=can_change /> })}
                         {has_password.then(|| view! { <PasswordCard /> })}
                         <FactorsCard own can_change has_passkeys has_password moment />
-                        <LinkedCard linked moment />
+                        <LinkedCard linked is_confirmed=can_change moment />
                         <SessionsCard sessions moment />
                         {mail.then(|| view! { <NewLoginsCard wanted=mails_new_logins /> })}
                         <CodeHostsCard names />

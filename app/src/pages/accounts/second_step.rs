@@ -12,6 +12,7 @@ use crate::components::accounts::{AddFactor, ConfirmFirst, ProveFields, code_lab
 use crate::components::shell::{BareFrame, Flash};
 use crate::form::{self, OnceScript, Typed};
 use crate::kit::{Button, Card, ErrorSummary, Form, Size, Variant};
+use crate::server_functions::accounts::LogIn;
 use crate::server_functions::factors::FinishLogin;
 use crate::session::{Ways, visit};
 use crate::{Refused, page};
@@ -89,7 +90,10 @@ fn AddFirst(second_factors: SecondFactors, others: Vec<Membership>, next: String
                         {t!(second_factor.required_description)}
                     </p>
                 </div>
-                <div class="form">{change}</div>
+                <div class="form">
+                    <ErrorSummary title=t!(account.provider_refused) errors={form::of::<LogIn>().problems(&[])} />
+                    {change}
+                </div>
                 <OtherOrganizations others />
                 <StartAgain />
             </Card>

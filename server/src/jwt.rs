@@ -1,0 +1,187 @@
+//! Reads and checks ID tokens, of people and of jobs (RFC 7519, OpenID Connect Core 3.1.3.7).
+//!
+//! `openidconnect` verifies the signatures. Its own reader refuses a token if any standard claim has an unusual form, even one
+//! that we never use, and real providers send those. So the claims stay JSON here.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use chrono::{DateTime, TimeDelta};
+use governance::Timestamp;
+use openidconnect::core::{CoreJsonWebKey, CoreJwsSigningAlgorithm};
+use openidconnect::{JsonWebKey, JsonWebKeyId, JwsSigningAlgorithm};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value};
+
+/// By how much our clock and an issuer's can differ.
+pub const MAX_CLOCK_SKEW: TimeDelta = TimeDelta::minutes(2);
+
+/// A token that was read. Nothing in it is checked yet.
+#[derive(Debug)]
+pub struct Jwt {
+    header: Header,
+    pub claims: Map<String, Value>,
+    /// The header and the claims, as they were signed.
+    message: String,
+    signature: Vec<u8>,
+}
+
+#[derive(Debug, Deserialize)]
+struct Header {
+    alg: CoreJwsSigningAlgorithm,
+    kid: Option<JsonWebKeyId>,
+    typ: Option<String>,
+    crit: Option<Value>,
+}
+
+/// Why a token is refused. The texts follow a colon.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum InvalidToken {
+    #[error("{}", t!(problems.id_token_unreadable))]
+    Unreadable,
+    #[error("{}", t!(problems.id_token_signature))]
+    Signature,
+    #[error("{}", t!(problems.id_token_issuer, issuer = .0))]
+    Issuer(String),
+    /// With its audiences, and the client that it was issued to.
+    #[error("{}", t!(problems.id_token_audience, audiences = .0))]
+    Audience(String),
+    #[error("{}", t!(problems.id_token_nonce))]
+    Nonce,
+    #[error("{}", t!(problems.id_token_expired))]
+    Expired,
+    #[error("{}", t!(problems.id_token_early))]
+    NotYetValid,
+}
+
+impl Jwt {
+    /// Reads a token. One that calls itself another kind, such as an access token, is refused.
+    pub fn parse(text: &str) -> Result<Self, InvalidToken> {
+        let (message, signature) = text.rsplit_once('.').ok_or(InvalidToken::Unreadable)?;
+        let (header, claims) = message.split_once('.').ok_or(InvalidToken::Unreadable)?;
+        let header: Header = read(header)?;
+        let kind = header.typ.as_deref().unwrap_or("jwt").to_lowercase();
+        if header.crit.is_some() || !["jwt", "jose"].contains(&kind.trim_start_matches("application/")) {
+            return Err(InvalidToken::Unreadable);
+        }
+        Ok(Self { header, claims: read(claims)?, message: message.to_owned(), signature: decode(signature)? })
+    }
+
+    pub const fn algorithm(&self) -> &CoreJwsSigningAlgorithm {
+        &self.header.alg
+    }
+
+    /// Whether one of these public keys signed it. If it names a key, only that one counts.
+    pub fn is_signed_by_any(&self, keys: &[CoreJsonWebKey]) -> bool {
+        let is_named = |key: &&CoreJsonWebKey| self.header.kid.as_ref().is_none_or(|id| key.key_id() == Some(id));
+        !self.header.alg.uses_shared_secret() && keys.iter().filter(is_named).any(|key| self.is_signed_by(key))
+    }
+
+    pub fn is_signed_with_secret(&self, secret: &str) -> bool {
+        use CoreJwsSigningAlgorithm::{HmacSha256, HmacSha384, HmacSha512};
+        // `openidconnect` panics on a signature of another length.
+        let fits =
+            matches!((&self.header.alg, self.signature.len()), (HmacSha256, 32) | (HmacSha384, 48) | (HmacSha512, 64));
+        fits && self.is_signed_by(&CoreJsonWebKey::new_symmetric(secret.as_bytes().to_vec()))
+    }
+
+    fn is_signed_by(&self, key: &CoreJsonWebKey) -> bool {
+        key.verify_signature(&self.header.alg, self.message.as_bytes(), &self.signature).is_ok()
+    }
+
+    pub fn text(&self, claim: &str) -> Option<&str> {
+        self.claims.get(claim)?.as_str()
+    }
+
+    pub fn audiences(&self) -> Vec<&str> {
+        match self.claims.get("aud") {
+            Some(Value::Array(all)) => all.iter().map(|one| one.as_str().unwrap_or_default()).collect(),
+            _ => self.text("aud").into_iter().collect(),
+        }
+    }
+
+    /// Reads a time in seconds, which some providers send as a text, or in the form of RFC 3339.
+    pub fn time(&self, claim: &str) -> Option<Timestamp> {
+        let text = match self.claims.get(claim)? {
+            Value::Number(number) => number.to_string(),
+            other => other.as_str()?.to_owned(),
+        };
+        let seconds = text.split('.').next().and_then(|whole| whole.parse().ok());
+        let written = || DateTime::parse_from_rfc3339(&text).ok().map(|time| time.to_utc());
+        seconds.and_then(|seconds| Timestamp::from_timestamp(seconds, 0)).or_else(written)
+    }
+
+    /// Checks that it's valid now, or expired less than `grace` ago. Returns when it expires.
+    pub fn check_time(&self, now: Timestamp, grace: TimeDelta) -> Result<Timestamp, InvalidToken> {
+        let expires_at = self.time("exp").ok_or(InvalidToken::Unreadable)?;
+        if expires_at <= now - grace {
+            return Err(InvalidToken::Expired);
+        }
+        let is_early = ["iat", "nbf"].iter().filter_map(|claim| self.time(claim)).any(|at| at > now + MAX_CLOCK_SKEW);
+        if is_early { Err(InvalidToken::NotYetValid) } else { Ok(expires_at) }
+    }
+}
+
+fn decode(part: &str) -> Result<Vec<u8>, InvalidToken> {
+    URL_SAFE_NO_PAD.decode(part).map_err(|_| InvalidToken::Unreadable)
+}
+
+fn read<T: DeserializeOwned>(part: &str) -> Result<T, InvalidToken> {
+    serde_json::from_slice(&decode(part)?).map_err(|_| InvalidToken::Unreadable)
+}
+
+#[cfg(test)]
+mod tests {
+    use openidconnect::PrivateSigningKey;
+    use openidconnect::core::CoreHmacKey;
+    use serde_json::json;
+
+    use super::*;
+
+    fn token(header: &Value, claims: &Value) -> Result<Jwt, InvalidToken> {
+        let [header, claims] = [header, claims].map(|part| URL_SAFE_NO_PAD.encode(part.to_string()));
+        Jwt::parse(&format!("{header}.{claims}."))
+    }
+
+    #[test]
+    fn a_token_without_a_signature_is_not_signed() {
+        for algorithm in ["none", "HS256", "RS256"] {
+            let token = token(&json!({ "alg": algorithm }), &json!({}));
+            assert!(!token.is_ok_and(|token| token.is_signed_with_secret("secret")));
+        }
+    }
+
+    #[test]
+    fn a_secret_signs_only_while_it_is_not_published() {
+        let message = format!("{}.e30", URL_SAFE_NO_PAD.encode(r#"{"alg":"HS256"}"#));
+        let signature = CoreHmacKey::new("secret").sign(&CoreJwsSigningAlgorithm::HmacSha256, message.as_bytes());
+        let token = Jwt::parse(&format!("{message}.{}", URL_SAFE_NO_PAD.encode(signature.unwrap()))).unwrap();
+        assert!(token.is_signed_with_secret("secret") && !token.is_signed_with_secret("other"));
+        assert!(!token.is_signed_by_any(&[CoreJsonWebKey::new_symmetric(b"secret".to_vec())]));
+    }
+
+    #[test]
+    fn tokens_of_other_kinds_are_refused() {
+        for (header, is_read) in [
+            (json!({ "alg": "RS256", "typ": "application/JWT" }), true),
+            (json!({ "alg": "RS256", "typ": "at+jwt" }), false),
+            (json!({ "alg": "RS256", "typ": "logout+jwt" }), false),
+            (json!({ "alg": "RS256", "crit": ["b64"] }), false),
+        ] {
+            assert_eq!(token(&header, &json!({})).is_ok(), is_read, "{header}");
+        }
+    }
+
+    #[test]
+    fn a_time_is_a_number_or_a_text_and_an_expiry_is_required() {
+        let now = Timestamp::from_timestamp(1_767_225_600, 0).unwrap();
+        let check = |exp: Value| {
+            token(&json!({ "alg": "RS256" }), &json!({ "exp": exp })).unwrap().check_time(now, TimeDelta::zero())
+        };
+        for exp in [json!(1_767_225_660), json!(1_767_225_660.5), json!("1767225660"), json!("2026-01-01T00:01:00Z")] {
+            assert_eq!(check(exp), Ok(now + TimeDelta::minutes(1)));
+        }
+        assert_eq!(check(json!(1_767_225_600)), Err(InvalidToken::Expired));
+        assert_eq!(check(Value::Null), Err(InvalidToken::Unreadable));
+    }
+}

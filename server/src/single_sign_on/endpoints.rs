@@ -1,0 +1,100 @@
+//! The endpoints of a provider, and the calls to them. Of each answer, only the fields that we use are read.
+
+use axum::http::request::Builder;
+use axum::http::{Request, Response, header};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use reqwest::Url;
+use serde::Deserialize;
+use serde_json::{Map, Value};
+
+use super::{Failure, ProviderSettings};
+use crate::issuers::{Published, call};
+use crate::jwt::Jwt;
+use crate::outgoing::connections::Connections;
+
+/// A provider's discovery document.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Endpoints<'a>(pub &'a Published);
+
+/// What a code is exchanged for.
+#[derive(Debug, Deserialize)]
+pub(super) struct Tokens {
+    pub id_token: String,
+    #[serde(default)]
+    access_token: String,
+}
+
+impl Endpoints<'_> {
+    /// Returns the address in a field, such as `token_endpoint`.
+    pub(super) fn url(self, field: &str) -> Result<Url, Failure> {
+        let url = self.0.about[field].as_str().and_then(|url| Url::parse(url).ok());
+        let url = url.filter(|url| ["https", "http"].contains(&url.scheme()));
+        url.ok_or_else(|| Failure::Settings(format!("its discovery document has no {field}")))
+    }
+
+    /// Whether a list of what it supports has a value.
+    pub(super) fn supports(self, list: &str, value: impl Into<Value>) -> bool {
+        self.0.about[list].as_array().is_some_and(|all| all.contains(&value.into()))
+    }
+
+    /// Exchanges a code. `fields` are the code, the redirect URI and the PKCE verifier.
+    pub(super) async fn exchange(
+        self,
+        connections: &Connections,
+        settings: &ProviderSettings,
+        fields: [(&str, &str); 3],
+    ) -> Result<Tokens, Failure> {
+        let (id, secret) = (settings.client_id.as_str(), settings.client_secret.secret().as_str());
+        let mut fields = [&[("grant_type", "authorization_code")][..], &fields].concat();
+        let mut request = Request::post(self.url("token_endpoint")?.as_str())
+            .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded");
+        let takes = |method| self.supports("token_endpoint_auth_methods_supported", method);
+        if takes("client_secret_post") && !takes("client_secret_basic") {
+            fields.extend([("client_id", id), ("client_secret", secret)]);
+        } else {
+            // Both are encoded as in a form first (RFC 6749, section 2.3.1).
+            let [id, secret] =
+                [id, secret].map(|text| String::from_iter(form_urlencoded::byte_serialize(text.as_bytes())));
+            request =
+                request.header(header::AUTHORIZATION, format!("Basic {}", STANDARD.encode(format!("{id}:{secret}"))));
+        }
+        let body = form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish();
+        let answer = send(connections, request, body.into_bytes()).await?;
+        let (status, body) = (answer.status(), serde_json::from_slice::<Value>(answer.body()).unwrap_or_default());
+        if status.is_success() {
+            return Tokens::deserialize(body).map_err(|_| Failure::Settings("it sent no ID token".to_owned()));
+        }
+        let why = format!("{status}, error {}, description {}", body["error"], body["error_description"]);
+        Err(match body["error"].as_str() {
+            Some("invalid_grant") => Failure::Code(why),
+            Some(_) if !status.is_server_error() => Failure::Settings(why),
+            _ => Failure::Away(why),
+        })
+    }
+
+    /// Returns the claims in the user info, or `None` if the provider has no such endpoint.
+    pub(super) async fn user_info(
+        self,
+        connections: &Connections,
+        tokens: &Tokens,
+    ) -> Result<Option<Map<String, Value>>, Failure> {
+        let Ok(url) = self.url("userinfo_endpoint") else { return Ok(None) };
+        let request =
+            Request::get(url.as_str()).header(header::AUTHORIZATION, format!("Bearer {}", tokens.access_token));
+        let answer = send(connections, request, Vec::new()).await?;
+        if !answer.status().is_success() {
+            return Err(Failure::Away(format!("its user info answers with {}", answer.status())));
+        }
+        // A signed answer comes over the same connection as a plain one, so its signature adds nothing.
+        let signed = || Jwt::parse(str::from_utf8(answer.body()).ok()?.trim()).ok().map(|token| token.claims);
+        let claims = serde_json::from_slice(answer.body()).ok().or_else(signed);
+        claims.map(Some).ok_or_else(|| Failure::Settings("its user info is no JSON object".to_owned()))
+    }
+}
+
+async fn send(connections: &Connections, request: Builder, body: Vec<u8>) -> Result<Response<Vec<u8>>, Failure> {
+    let request = request.header(header::ACCEPT, "application/json").body(body);
+    let request = request.map_err(|error| Failure::Settings(error.to_string()))?;
+    call(connections, request).await.map_err(|fault| Failure::Away(fault.to_string()))
+}

@@ -1,0 +1,188 @@
+//! Outgoing proxies, with the server as a process, since they come from its environment.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Child, Command, Stdio};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use reqwest::{Client, Method, Response, header, redirect};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt};
+use tokio::net::TcpListener;
+
+use crate::site::PASSWORD;
+
+/// No name server knows this name (RFC 6761), so only the proxy can answer for it.
+const ISSUER: &str = "http://idp.invalid";
+
+/// A proxy that answers every request itself, as the issuer would, and opens no tunnel.
+struct Proxy {
+    url: String,
+    /// The head of each request, in lower case.
+    requests: Arc<Mutex<Vec<String>>>,
+}
+
+impl Proxy {
+    async fn start() -> Self {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://ana:secret@{}", listener.local_addr().unwrap());
+        let requests = Arc::new(Mutex::new(Vec::new()));
+        let seen = requests.clone();
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                let (mut stream, mut head) = (tokio::io::BufReader::new(stream), String::new());
+                while !head.ends_with("\r\n\r\n") && stream.read_line(&mut head).await.unwrap() > 0 {}
+                let status = if head.starts_with("CONNECT") { "403 Forbidden" } else { "200 OK" };
+                seen.lock().unwrap().push(head.to_lowercase());
+                let body = json!({
+                    "issuer": ISSUER, "authorization_endpoint": format!("{ISSUER}/authorize"), "keys": [],
+                    "token_endpoint": format!("{ISSUER}/token"), "jwks_uri": format!("{ISSUER}/keys"),
+                    "response_types_supported": ["code"], "subject_types_supported": ["public"],
+                    "id_token_signing_alg_values_supported": ["RS256"]
+                })
+                .to_string();
+                let answer =
+                    format!("HTTP/1.1 {status}\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+                stream.write_all(answer.as_bytes()).await.unwrap();
+            }
+        });
+        Self { url, requests }
+    }
+
+    /// Returns the head of the first request that starts with `line`.
+    fn request(&self, line: &str) -> Option<String> {
+        self.requests.lock().unwrap().iter().find(|head| head.starts_with(line)).cloned()
+    }
+}
+
+/// A running server, and the session of its owner.
+struct Server {
+    process: Child,
+    url: String,
+    client: Client,
+    cookie: String,
+    _folder: TempDir,
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+impl Server {
+    async fn start(variables: &[(&str, &str)]) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let mut command = Command::new(env!("CARGO_BIN_EXE_server"));
+        command.current_dir(&folder).env_clear().envs(variables.iter().copied()).stderr(Stdio::null());
+        command.args(["--listen", "127.0.0.1:0", "--bootstrap-organization", "Acme"]);
+        command.args(["--bootstrap-email", "di@example.com", "--bootstrap-password", PASSWORD]);
+        let mut process = command.stdout(Stdio::piped()).spawn().unwrap();
+        let mut lines = BufReader::new(process.stdout.as_mut().unwrap()).lines().map(Result::unwrap);
+        let url = lines.find_map(|line| Some(line[line.find("http://127.0.0.1")?..].to_owned())).unwrap();
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let client = Client::builder().no_proxy().redirect(redirect::Policy::none()).build().unwrap();
+        let mut server = Self { process, url, client, cookie: String::new(), _folder: folder };
+        let login = json!({ "email": "di@example.com", "password": PASSWORD });
+        let session = server.send(Method::POST, "/api/v1/session", &login).await;
+        server.cookie = session.headers()[header::SET_COOKIE].to_str().unwrap().split(';').next().unwrap().to_owned();
+        server
+    }
+
+    async fn send(&self, method: Method, path: &str, body: &Value) -> Response {
+        let request = self.client.request(method, format!("{}{path}", self.url)).header(header::COOKIE, &self.cookie);
+        request.header(header::CONTENT_TYPE, "application/json").body(body.to_string()).send().await.unwrap()
+    }
+
+    async fn api(&self, method: Method, path: &str, body: Value) -> Value {
+        serde_json::from_slice(&self.send(method, &format!("/api/v1{path}"), &body).await.bytes().await.unwrap())
+            .unwrap()
+    }
+
+    /// Returns where a login with the provider leads.
+    async fn start_login(&self) -> String {
+        let answer = self.client.get(format!("{}/login/with/idp", self.url)).send().await.unwrap();
+        answer.headers()[header::LOCATION].to_str().unwrap().to_owned()
+    }
+
+    /// Sends a test to a new webhook, and returns the first attempt.
+    async fn try_webhook(&self, url: &str) -> Value {
+        let body = json!({ "name": url, "url": url, "events": ["team.*"] });
+        let webhook = self.api(Method::POST, "/webhooks", body).await["webhook"]["id"].clone();
+        let test = self.api(Method::POST, &format!("/webhooks/{}/test", webhook.as_str().unwrap()), json!({})).await;
+        let path = format!("/webhook-deliveries/{}", test["id"].as_str().unwrap());
+        loop {
+            let delivery = self.api(Method::GET, &path, Value::Null).await["delivery"].take();
+            if delivery["last"].is_object() {
+                return delivery["last"].clone();
+            }
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+}
+
+async fn server_with_provider(issuer: &str, more: &[(&str, &str)]) -> Server {
+    let provider = [
+        ("COUNTERSIGN_OIDC_ISSUER", issuer),
+        ("COUNTERSIGN_OIDC_NAME", "Idp"),
+        ("COUNTERSIGN_OIDC_CLIENT_ID", "countersign"),
+        ("COUNTERSIGN_OIDC_CLIENT_SECRET", "secret"),
+    ];
+    Server::start(&[&provider, more].concat()).await
+}
+
+#[tokio::test]
+async fn providers_are_called_through_the_proxy_of_the_environment() {
+    let proxy = Proxy::start().await;
+    let excepted = server_with_provider(ISSUER, &[("HTTP_PROXY", &proxy.url), ("NO_PROXY", "a.test,.invalid")]).await;
+    assert_eq!((excepted.start_login().await.as_str(), proxy.request("")), ("/login?next=%2F", None));
+
+    let plain = server_with_provider(ISSUER, &[("HTTP_PROXY", &proxy.url)]).await;
+    assert!(plain.start_login().await.starts_with("http://idp.invalid/authorize?"));
+
+    server_with_provider("https://idp.invalid", &[("https_proxy", &proxy.url)]).await.start_login().await;
+    let tunnel = proxy.request("connect idp.invalid:443 ").unwrap();
+    assert!(tunnel.contains("proxy-authorization: basic"), "{tunnel}");
+}
+
+#[tokio::test]
+async fn code_hosts_are_called_through_the_proxy_of_the_environment_and_webhooks_are_not() {
+    let proxy = Proxy::start().await;
+    let server = Server::start(&[("HTTPS_PROXY", &proxy.url)]).await;
+    let account = json!({ "name": "Deployments", "scopes": ["requests.open"] });
+    let account = server.api(Method::POST, "/service-accounts", account).await["id"].clone();
+    let pipeline = json!({ "host": "gitlab", "issuer": "https://gitlab.invalid", "repository": "acme/shop" });
+    server.api(Method::POST, &format!("/service-accounts/{}/pipelines", account.as_str().unwrap()), pipeline).await;
+    let parts = [json!({ "alg": "RS256" }), json!({ "iss": "https://gitlab.invalid", "aud": server.url }), json!(0)];
+    let id_token = parts.map(|part| URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
+    server.api(Method::POST, "/session/pipeline", json!({ "idToken": id_token })).await;
+    assert!(proxy.request("connect gitlab.invalid:443 ").is_some());
+
+    server.try_webhook("https://hooks.invalid/").await;
+    assert_eq!(proxy.request("connect hooks"), None);
+}
+
+#[tokio::test]
+async fn webhooks_use_their_own_proxy_only_for_addresses_that_they_can_call() {
+    let proxy = Proxy::start().await;
+    let closed = Server::start(&[("COUNTERSIGN_WEBHOOK_PROXY", &proxy.url)]).await;
+    for (url, why) in [("https://localhost:9/", "can't be called"), ("https://hooks.invalid/", "hooks.invalid")] {
+        let attempt = closed.try_webhook(url).await;
+        assert!(attempt["error"].as_str().unwrap().contains(why), "{attempt}");
+    }
+    assert_eq!(proxy.request(""), None);
+
+    let variables =
+        [("COUNTERSIGN_WEBHOOK_PROXY", proxy.url.as_str()), ("COUNTERSIGN_WEBHOOK_NETWORKS", "127.0.0.1,::1")];
+    let open = Server::start(&variables).await;
+    open.try_webhook("https://localhost:9/").await;
+    assert!(proxy.request("connect localhost:9 ").is_some());
+    // Without TLS, the proxy gets the address that was checked.
+    open.try_webhook("http://localhost:9/plain").await;
+    let plain = proxy.request("post http://127.0.0.1:9/plain ").or(proxy.request("post http://[::1]:9/plain "));
+    assert!(plain.is_some_and(|head| head.contains("host: localhost:9\r\n")));
+}

@@ -143,10 +143,10 @@ test("an admin chooses which of two members of one person stays", { tag: "@also-
   await visit(owner, "/settings/members");
   await expect(main(owner).getByRole("row").filter({ hasText: "Kimberly" })).toContainText(/Deactivated\s*Duplicate/);
   await owner.getByRole("link", { name: "Kimberly" }).click();
-  await expect(card(owner, "Duplicate member")).toContainText("kim@acme.example is deactivated");
+  await expect(card(owner, "Duplicate member")).toContainText("in the place of kim@acme.example");
   await axe(owner);
   await owner.getByRole("button", { name: "Keep this member" }).click();
-  await expectNotice(owner, "Kimberly counts from now on.");
+  await expectNotice(owner, "You kept Kimberly.");
   await expect(main(owner)).not.toContainText("Duplicate member");
 });
 

@@ -13,6 +13,7 @@ use openidconnect::core::CoreJsonWebKeySet;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use tokio::sync::OnceCell;
 
 use crate::jwt::Jwt;
 use crate::outgoing::connections::{Connections, fault};
@@ -33,7 +34,11 @@ const MOST: usize = 1024 * 1024;
 pub struct Issuers {
     connections: Connections,
     known: Arc<Mutex<HashMap<String, Known>>>,
+    /// The fetch that is under way for each issuer. Anyone can cause one, so all callers share it.
+    fetches: Arc<Mutex<HashMap<String, Arc<Fetch>>>>,
 }
+
+type Fetch = OnceCell<Result<Arc<Published>, Unread>>;
 
 /// What is known of an issuer.
 #[derive(Clone, Debug)]
@@ -80,7 +85,7 @@ impl Known {
 impl Issuers {
     /// Issuers that are reached by these connections.
     pub fn new(connections: Connections) -> Self {
-        Self { connections, known: Arc::default() }
+        Self { connections, known: Arc::default(), fetches: Arc::default() }
     }
 
     /// What an issuer publishes. While it's away, what it published before counts for a day.
@@ -132,6 +137,17 @@ impl Issuers {
 
     /// Fetches what an issuer publishes, and remembers it, or that it failed.
     async fn fetch(&self, issuer: &str, now: Timestamp) -> Result<Arc<Published>, Unread> {
+        let fetches = || self.fetches.lock().unwrap_or_else(PoisonError::into_inner);
+        let shared = fetches().entry(issuer.to_owned()).or_default().clone();
+        let fetch = || async {
+            let fetched = self.fetch_and_store(issuer, now).await;
+            fetches().remove(issuer);
+            fetched
+        };
+        shared.get_or_init(fetch).await.clone()
+    }
+
+    async fn fetch_and_store(&self, issuer: &str, now: Timestamp) -> Result<Arc<Published>, Unread> {
         let fetched = self.fetch_now(issuer, now).await;
         let mut all = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         match &fetched {

@@ -113,12 +113,17 @@ impl Jwt {
 
     /// Checks that it's valid now, or expired less than `grace` ago. Returns when it expires.
     pub fn check_time(&self, now: Timestamp, grace: TimeDelta) -> Result<Timestamp, InvalidToken> {
-        let expires_at = self.time("exp").ok_or(InvalidToken::Unreadable)?;
+        let time = |claim| self.time(claim).ok_or(InvalidToken::Unreadable);
+        let (expires_at, issued_at) = (time("exp")?, time("iat")?);
+        let valid_from = if self.has("nbf") { time("nbf")?.max(issued_at) } else { issued_at };
         if expires_at <= now - grace {
             return Err(InvalidToken::Expired);
         }
-        let is_early = ["iat", "nbf"].iter().filter_map(|claim| self.time(claim)).any(|at| at > now + MAX_CLOCK_SKEW);
-        if is_early { Err(InvalidToken::NotYetValid) } else { Ok(expires_at) }
+        if valid_from > now + MAX_CLOCK_SKEW { Err(InvalidToken::NotYetValid) } else { Ok(expires_at) }
+    }
+
+    pub fn has(&self, claim: &str) -> bool {
+        self.claims.get(claim).is_some_and(|value| !value.is_null())
     }
 }
 
@@ -176,7 +181,9 @@ mod tests {
     fn a_time_is_a_number_or_a_text_and_an_expiry_is_required() {
         let now = Timestamp::from_timestamp(1_767_225_600, 0).unwrap();
         let check = |exp: Value| {
-            token(&json!({ "alg": "RS256" }), &json!({ "exp": exp })).unwrap().check_time(now, TimeDelta::zero())
+            token(&json!({ "alg": "RS256" }), &json!({ "iat": 0, "exp": exp }))
+                .unwrap()
+                .check_time(now, TimeDelta::zero())
         };
         for exp in [json!(1_767_225_660), json!(1_767_225_660.5), json!("1767225660"), json!("2026-01-01T00:01:00Z")] {
             assert_eq!(check(exp), Ok(now + TimeDelta::minutes(1)));

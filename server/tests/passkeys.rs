@@ -15,6 +15,8 @@ use crate::site::{PASSWORD, Site, organization, site_with, value};
 const ORIGIN: &str = "https://countersign.example";
 const BACKUP_STATE: u8 = 1 << 4;
 
+type Fault = fn(&mut Passkey);
+
 struct Scene {
     site: Site,
     owner: Caller,
@@ -147,7 +149,7 @@ async fn a_passkey_is_added_from_its_attestation_object() {
 #[tokio::test]
 async fn a_signature_that_skips_a_step_of_the_standard_is_refused() {
     let scene = scene().await;
-    let faults: [(&str, fn(&mut Passkey)); 4] = [
+    let faults: [(&str, Fault); 4] = [
         ("a lower count than when it was added", |passkey| passkey.counter = 2),
         ("no user handle", |passkey| passkey.owner = None),
         ("backed up, but not eligible for backups", |passkey| passkey.flags = BACKUP_STATE),

@@ -292,11 +292,12 @@ async fn events_that_outsiders_can_cause_work_unless_the_entry_turns_them_off() 
         ("acme/old", "issue_comment", true),
         ("acme/new", "workflow_run", false),
         ("acme/new", "issue_comment", false),
+        ("acme/new", "pull_request_target", false),
         ("acme/new", "push", true),
     ] {
         let refused = refusal(&site, &issuer, json!({ "repository": repository, "event_name": event })).await;
         assert_eq!(refused.is_none(), is_trusted, "{repository} {event}");
-        assert!(refused.is_none_or(|why| why.contains(event)));
+        assert!(refused.is_none_or(|why| why.contains(event) || why.contains("for a pull request")));
     }
 }
 
@@ -354,4 +355,13 @@ async fn jobs_and_people_at_one_address_do_not_lock_each_other_out() {
     }
     assert_eq!(refusal(&site, &issuer, json!({})).await, None);
     sign_in(&site.browser(), "di@example.com", PASSWORD).await.assert_status(StatusCode::CREATED);
+}
+
+#[tokio::test]
+async fn jobs_that_come_at_once_share_one_fetch_of_the_keys() {
+    let issuer = issuer().await;
+    let site = scene(&issuer.url).await;
+    let (job, id_token) = (site.browser(), issuer.id_token(&site, "1", &json!({})));
+    futures::future::join_all((0..20).map(|_| present(&job, &id_token))).await;
+    assert_eq!(issuer.fetched(), 1);
 }

@@ -42,6 +42,8 @@ enum Step {
     DeleteUser,
     SetActiveByHand(usize, bool),
     Keep(usize),
+    Separate(usize),
+    MakeOwner(usize),
 }
 
 impl Step {
@@ -59,6 +61,8 @@ impl Step {
             (Self::DeleteUser, 1),
             (Self::SetActiveByHand(one, rng.random_bool(0.6)), 2),
             (Self::Keep(one), 1),
+            (Self::Separate(one), 1),
+            (Self::MakeOwner(one), 2),
         ];
         steps.choose_weighted(rng, |(_, weight)| *weight).unwrap().0
     }
@@ -108,7 +112,8 @@ impl Person<'_> {
             Step::Link(address) => {
                 let (_, login) = self.member(address).await?;
                 let was_linked = providers::linked(system, login).await?[0].account.is_some();
-                providers::link(system, login, &self.identity(), Some(Proof { at: system.now(), by: None })).await?;
+                providers::link(system, login, &self.identity(), None, Some(Proof { at: system.now(), by: None }))
+                    .await?;
                 self.last_login = if was_linked { self.last_login } else { Some(self.current) };
             }
             Step::ChangeAddressAtProvider(address) => self.current = address,
@@ -122,12 +127,23 @@ impl Person<'_> {
                 let body = MemberBody { active: Some(active), ..MemberBody::default() };
                 members::update(system, di, self.member(address).await?.0.id, body, None).await?;
             }
+            Step::MakeOwner(address) => {
+                let body = MemberBody { org_roles: Some(vec!["owner".into()]), ..MemberBody::default() };
+                members::update(system, di, self.member(address).await?.0.id, body, None).await?;
+            }
+            Step::Separate(address) => drop(duplicates::separate(system, di, self.member(address).await?.0.id).await?),
             Step::Keep(address) => drop(duplicates::keep(system, di, self.member(address).await?.0.id, None).await?),
         }
         Ok(())
     }
 
     async fn log_in(&mut self, invitation: Option<String>) -> Result<(), Error> {
+        // The provider names the address of a known account even if the login is then refused.
+        let is_known =
+            store::providers::by_subject(&self.system.store.read().await?, OKTA, &self.subject).await?.is_some();
+        if is_known && invitation.is_none() {
+            self.last_login = Some(self.current);
+        }
         providers::sign_in(self.system, self.identity(), invitation.as_deref().map(secret), None).await?;
         self.last_login = Some(self.current);
         Ok(())
@@ -221,12 +237,10 @@ async fn holds_for_everyone(has_joining_rule: bool) {
         let mut history = Vec::new();
         for _ in 0..STEPS {
             let step = Step::random(&mut rng);
-            match Box::pin(person.take(step)).await {
-                Err(Error::Internal(why)) => panic!("{step:?} after {history:?}: {why:?}"),
-                Err(_) => continue,
-                Ok(()) => history.push(step),
-            }
-            let most = usize::from(!matches!(step, Step::Push { active: false, .. }));
+            let result = Box::pin(person.take(step)).await;
+            history.push((step, result.is_ok()));
+            assert!(!matches!(result, Err(Error::Internal(_))), "{result:?} after {history:?}");
+            let most = usize::from(result.is_err() || !matches!(step, Step::Push { active: false, .. }));
             let [of_account, of_user] = person.count_active().await;
             assert!(of_account <= 1 && of_user <= most, "{of_account} and {of_user} members after {history:?}");
         }

@@ -486,7 +486,10 @@ async fn a_link_is_mailed_and_its_unverified_address_counts_for_nothing() {
     let system = &world.system;
     let cy = login::login(system, "cy@example.com", &password(PASSWORD), HERE).await.unwrap().login;
     let claimed = Identity { is_verified: false, ..identity("boss@example.com", &[]) };
-    providers::link(system, cy, &claimed, Some(Proof { at: system.now(), by: None })).await.unwrap();
+    let limited = system.clone().with_providers(vec![Provider { domains: vec!["example.com".into()], ..okta() }]);
+    let refused = providers::link(&limited, cy, &claimed, None, Some(Proof { at: system.now(), by: None })).await;
+    assert!(no(refused).starts_with("Okta hasn't verified the address of this account"));
+    providers::link(system, cy, &claimed, None, Some(Proof { at: system.now(), by: None })).await.unwrap();
     let mails = sending::take(system).await.unwrap();
     let linked = |subject: &str| subject == "Okta was linked to your Countersign account";
     assert!(mails.iter().any(|mail| mail.to_address == "cy@example.com" && linked(&mail.letter.subject)));

@@ -68,6 +68,17 @@ pub async fn keep_member(id: MemberId, #[server(default)] confirmed: Option<Dige
     Ok(())
 }
 
+/// Marks a duplicate as a person of their own.
+///
+/// # Errors
+/// 404; 403 without `members.manage`; 409 while a provider knows both members by one address.
+#[server(endpoint = "members/separate")]
+pub async fn separate_member(id: MemberId) -> Result<(), Refused> {
+    let member = duplicates::separate(&system()?, &caller().await?, id).await?;
+    form::done(&format!("/settings/members/{id}"), &t!(members.separated, name = member.name));
+    Ok(())
+}
+
 /// Makes a one-time link with which a member chooses a new password. The next page shows it once.
 ///
 /// # Errors

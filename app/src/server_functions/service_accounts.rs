@@ -85,7 +85,7 @@ pub async fn trust_pipeline(
     Ok(())
 }
 
-/// Forgets the id of a name at GitHub or GitLab.
+/// Resets the id of a name at GitHub or GitLab.
 ///
 /// # Errors
 /// 404; 403 without `members.manage` and `tokens.manage`.

@@ -5,9 +5,21 @@ use crate::people::CodeHost;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-/// The events at GitHub that people without write access can cause, and whose jobs run on the default branch.
-const OUTSIDE_EVENTS: [&str; 8] =
-    ["workflow_run", "issue_comment", "issues", "discussion", "discussion_comment", "fork", "watch", "gollum"];
+/// The events at GitHub that people without write access can cause, and whose jobs can get an ID token. The first
+/// eight run on the default branch.
+const OUTSIDE_EVENTS: [&str; 11] = [
+    "workflow_run",
+    "issue_comment",
+    "issues",
+    "discussion",
+    "discussion_comment",
+    "fork",
+    "watch",
+    "gollum",
+    "pull_request_target",
+    "pull_request_review",
+    "pull_request_review_comment",
+];
 
 /// What an ID token says about its job.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]

@@ -70,7 +70,7 @@ impl StudioFacts {
             id: member.id,
             name: member.name.clone(),
             email: member.email.clone(),
-            inactive: !member.active,
+            inactive: !member.active || roster.duplicate_of(member.id).is_some(),
             teams: member.teams.iter().filter_map(|id| teams.iter().position(|team| team.0 == *id)).collect(),
             roles: member.roles.iter().filter_map(|id| roles.iter().position(|role| role.0 == *id)).collect(),
         });
@@ -178,4 +178,5 @@ fn with_teams(roster: Roster, new_teams: &[String], first_member: Option<MemberI
         roster.teams().cloned().chain(missing.iter().cloned()),
         roster.roles().cloned(),
     )
+    .with_duplicates(roster.duplicates())
 }

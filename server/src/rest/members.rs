@@ -28,6 +28,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(erase))
         .routes(routes!(list_duplicates))
         .routes(routes!(keep))
+        .routes(routes!(separate))
 }
 
 /// Filters of the list.
@@ -144,4 +145,18 @@ async fn keep(
     Query(Confirm { confirm }): Query<Confirm>,
 ) -> Result<Json<MemberView>, Problem> {
     Ok(Json(duplicates::keep(&system, &caller, id, confirm).await?))
+}
+
+/// Mark a duplicate as a person of their own
+///
+/// The member counts again once they are active. The answer is 409 for a member who is no duplicate, and while a provider knows
+/// both members by one address. Needs `members.manage`.
+#[utoipa::path(post, path = "/members/{id}/separation", tag = "Members",
+    responses((status = 200, description = "The member", body = MemberView)))]
+async fn separate(
+    State(system): State<System>,
+    Authenticated(caller): Authenticated,
+    Id(id): Id<MemberId>,
+) -> Result<Json<MemberView>, Problem> {
+    Ok(Json(duplicates::separate(&system, &caller, id).await?))
 }

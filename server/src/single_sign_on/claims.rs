@@ -48,9 +48,7 @@ impl Claims {
                 self.all.remove(name);
             }
         }
-        for (name, value) in others.all {
-            self.all.entry(name).or_insert(value);
-        }
+        fill(&mut self.all, others.all);
         self
     }
 
@@ -107,7 +105,11 @@ impl Claims {
                 Ok(groups.iter().map(names).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
             }
             // Lists under names, such as Keycloak's `{ "roles": […] }`, mean that the path ends too early.
-            Some(Value::Object(groups)) if groups.values().any(Value::is_array) => Err(unreadable()),
+            Some(Value::Object(groups))
+                if groups.values().any(|inner| inner.is_array() || inner["roles"].is_array()) =>
+            {
+                Err(unreadable())
+            }
             Some(Value::Object(groups)) => Ok(groups
                 .iter()
                 .filter(|(_, has)| !has.is_null() && **has != false)
@@ -126,6 +128,17 @@ impl Claims {
 
     fn has(&self, name: &str) -> bool {
         self.all.get(name).is_some_and(|value| !value.is_null())
+    }
+}
+
+/// Adds the claims that are missing or `null`, also inside objects.
+fn fill(claims: &mut Map<String, Value>, others: Map<String, Value>) {
+    for (name, other) in others {
+        match (claims.entry(name).or_insert(Value::Null), other) {
+            (Value::Object(own), Value::Object(other)) => fill(own, other),
+            (own @ Value::Null, other) => *own = other,
+            _ => {}
+        }
     }
 }
 
@@ -210,6 +223,7 @@ mod tests {
             ("resource_access.other.roles", Some("")),
             ("flags", Some("d")),
             ("realm_access", None),
+            ("resource_access", None),
             ("name.groups", None),
         ] {
             assert_eq!(groups(claim).as_deref(), found, "{claim}");
@@ -223,6 +237,10 @@ mod tests {
         let both = token.with(claims(json!({ "email": "other@example.com", "groups": ["sre"] })));
         assert!(both.are_complete(Some("groups")));
         assert_eq!(both.text("email"), "ana@example.com");
+        let info = || claims(json!({ "groups": ["sre"], "realm": { "roles": ["sre"] } }));
+        for (token, claim) in [(json!({ "groups": null }), "groups"), (json!({ "realm": {} }), "realm.roles")] {
+            assert!(claims(token).with(info()).groups(claim).unwrap().contains("sre"));
+        }
         let unverified = claims(json!({ "email": "ana@example.com" }));
         let both = unverified.with(claims(json!({ "email": "other@example.com", "email_verified": true })));
         assert_eq!(both.text("email"), "other@example.com");

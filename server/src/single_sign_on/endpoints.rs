@@ -17,7 +17,7 @@ use crate::outgoing::connections::Connections;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Endpoints<'a>(pub &'a Published);
 
-/// What a code is exchanged for.
+/// The answer of the token endpoint.
 #[derive(Debug, Deserialize)]
 pub(super) struct Tokens {
     pub id_token: String,

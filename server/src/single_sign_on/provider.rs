@@ -24,7 +24,7 @@ const FRESH_MAX_AGE: &str = "60";
 /// The `claims` parameter that asks for the time of the login, without asking for a new login.
 const AUTH_TIME_CLAIM: &str = r#"{"id_token":{"auth_time":{"essential":true}}}"#;
 
-/// What a provider is to ask of someone who is still logged in there.
+/// The prompt that a provider shows to someone who is still logged in there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Prompt {
     Nothing,
@@ -186,7 +186,7 @@ impl Provider {
         }
         // Zitadel always adds its project as an audience. `azp` then says whose token it is.
         let (audiences, issued_to) = (token.audiences(), token.text("azp"));
-        let is_ours = issued_to.map_or(audiences.len() == 1, |client| client == client_id.as_str());
+        let is_ours = if token.has("azp") { issued_to == Some(client_id) } else { audiences.len() == 1 };
         if !is_ours || !audiences.contains(&client_id.as_str()) {
             return Err(InvalidToken::Audience(format!("{audiences:?}, with azp {issued_to:?}")).into());
         }

@@ -180,7 +180,8 @@ async fn entered(
     let holder = holder(visit).await;
     if attempt.purpose == Purpose::Link {
         let login = holder.ok_or_else(|| Refused::new(422, t!(single_sign_on.login_used)))?;
-        providers::link(&state.system, login, &identified.identity, visit.proof().await?).await?;
+        let proof = visit.proof().await?;
+        providers::link(&state.system, login, &identified.identity, identified.authenticated_at, proof).await?;
         let notice = t!(single_sign_on.linked, provider = name);
         flash::put(session, &Flash { notice: Some(notice), ..Flash::default() }).await;
         return Ok(());

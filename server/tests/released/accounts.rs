@@ -9,6 +9,8 @@ use service::accounts::providers::{self, Identity};
 use service::accounts::{SignedIn, login};
 
 use super::data::{RELEASES, all, opened_with};
+use crate::single_sign_on::log_in;
+use crate::single_sign_on::provider::Provider;
 use crate::site::Site;
 use crate::site::codes::code;
 use crate::site::passkey::Passkey;
@@ -59,6 +61,25 @@ async fn passkeys_apps_and_linked_accounts_still_log_in_and_confirm() {
     browser.post("/api/v1/session/confirmation").json(&json!({ "code": next_code() })).await.assert_status_ok();
 }
 
+#[tokio::test]
+async fn a_linked_account_still_logs_in_and_confirms_with_a_fresh_login() {
+    let provider = Provider::start().await;
+    let client = ["--oidc-name", "Okta", "--oidc-client-id", "countersign", "--oidc-client-secret", "secret"];
+    let flags = [&client[..], &["--oidc-issuer", &provider.issuer, "--oidc-networks", "127.0.0.0/8"]].concat();
+    let rows = include_str!("2/accounts.sql").replace(ISSUER, &provider.issuer);
+    let (site, ..) = opened_with(&RELEASES[1], &rows, &flags).await;
+    let browser = site.browser();
+    for (auth_time, is_confirmed) in [(Value::Null, false), (json!(site.system.now().timestamp()), true)] {
+        let lena = |claims: &mut Value| {
+            (claims["sub"], claims["email"]) = (json!("lena"), json!("lena.new@northwind.example"));
+            claims["auth_time"] = auth_time;
+        };
+        log_in(&site, &provider, &browser, lena).await;
+        let page = browser.get("/account").await.text();
+        assert!(page.contains("lena.new@northwind.example") && page.contains("Add authenticator app") == is_confirmed);
+    }
+}
+
 async fn duplicates(owner: &TestServer) -> Vec<Value> {
     all(owner, "/duplicate-members").await.iter().map(|member| member["email"].clone()).collect()
 }
@@ -85,6 +106,9 @@ async fn people_who_are_two_members_are_listed_and_count_once() {
 
     let daniel = format!("{}/keep", path_of(&owner, "daniel.new").await);
     owner.post(&daniel).await.assert_status_conflict();
+    let erasure = json!({ "memberName": "Daniel Okafor", "reason": "They asked for it" });
+    let refused = owner.post(&format!("{}/erasure", path_of(&owner, "daniel").await)).json(&erasure).await;
+    refused.assert_text_contains("daniel.new@northwind.example is the same person");
     // Deactivating a person by hand reaches their duplicate, too.
     let (path, left) = (path_of(&owner, "aiko").await, json!({ "active": false }));
     if let Some(confirm) = owner.patch(&path).json(&left).await.json::<Value>()["confirm"].as_str() {

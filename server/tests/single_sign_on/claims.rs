@@ -31,6 +31,7 @@ async fn further_audiences_are_accepted_if_the_token_was_issued_to_this_client()
         (json!({ "aud": ["countersign", "other"] }), false),
         (json!({ "aud": ["countersign", "other"], "azp": "other" }), false),
         (json!({ "aud": "countersign", "azp": "other" }), false),
+        (json!({ "aud": "countersign", "azp": ["other"] }), false),
         (json!({ "aud": "other", "azp": "countersign" }), false),
     ] {
         assert_eq!(gets_in(&site, &provider, &claims).await, is_accepted, "{claims}");
@@ -140,6 +141,7 @@ async fn a_token_that_is_not_valid_yet_is_refused() {
     let (site, provider) = site_with_okta(&[]).await;
     let now = site.system.now().timestamp();
     assert!(!gets_in(&site, &provider, &json!({ "nbf": now + 3600 })).await);
+    assert!(!gets_in(&site, &provider, &json!({ "nbf": "tomorrow" })).await);
     assert!(gets_in(&site, &provider, &json!({ "nbf": now + 60 })).await);
 }
 

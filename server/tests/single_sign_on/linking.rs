@@ -103,3 +103,27 @@ async fn an_account_moves_away_from_a_member_who_was_deactivated() {
     assert_eq!(member_of(&later).await, member_of(&di).await);
     di.patch(&second).json(&json!({ "active": true })).await.assert_status_unprocessable_entity();
 }
+
+#[tokio::test]
+async fn someone_who_logs_in_to_two_members_at_once_counts_once_until_an_admin_decides() {
+    let (site, provider, di) = open_organization().await;
+    let lopez = || account("di", "di.lopez@example.com");
+    log_in(&site, &provider, &site.browser(), lopez()).await;
+    let duplicates = async || di.get("/api/v1/duplicate-members").await.json::<Value>()["items"].take();
+    // Without a fresh login, the provider's session can be a colleague's.
+    log_in(&site, &provider, &di, lopez()).await;
+    assert_eq!(duplicates().await, json!([]));
+
+    let fresh = |claims: &mut Value| {
+        lopez()(claims);
+        claims["auth_time"] = json!(site.system.now().timestamp());
+    };
+    log_in(&site, &provider, &di, fresh).await;
+    let second = duplicates().await[0].take();
+    assert_eq!(
+        (&second["email"], &second["duplicateOf"]["id"]),
+        (&json!("di.lopez@example.com"), &member_of(&di).await)
+    );
+    di.post(&format!("/api/v1/members/{}/separation", second["id"].as_str().unwrap())).await.assert_status_ok();
+    assert_eq!(duplicates().await, json!([]));
+}

@@ -3,7 +3,7 @@
 mod claims;
 mod linking;
 mod proof;
-mod provider;
+pub mod provider;
 
 use std::collections::BTreeMap;
 
@@ -71,7 +71,7 @@ async fn come_back(browser: &TestServer, code: &str, asked: &BTreeMap<String, St
 }
 
 /// Goes to the provider and comes back with an ID token that says what `change` leaves of what it says of Di.
-async fn log_in(
+pub async fn log_in(
     site: &Site,
     provider: &Provider,
     browser: &TestServer,

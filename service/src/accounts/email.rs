@@ -156,8 +156,8 @@ pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<Str
     } else {
         change(&tx, system, &before, &email).await?;
         for (organization, member, _) in logins::members(&tx, login).await? {
-            let (roster, person) = (facts::roster(&tx, organization).await?, duplicates::of_address(&email));
-            if !duplicates::unmarked(&tx, organization, &roster, member, person).await?.is_empty() {
+            let (roster, person) = (facts::roster(&tx, organization).await?, duplicates::identify_address(&email));
+            if !duplicates::find_unmarked(&tx, organization, &roster, member, person).await?.is_empty() {
                 return Err(Error::Conflict(t!(accounts.email_of_other_member).to_owned()));
             }
         }

@@ -67,7 +67,7 @@ async fn create_once(
     let roster = facts::roster(&tx, caller.organization).await?;
     let waiting = invitations::waiting(&tx, caller.organization, now).await?;
     let invitation = drafted(id, system, caller, body, &roster, &waiting)?;
-    let person = duplicates::of_address(&invitation.email);
+    let person = duplicates::identify_address(&invitation.email);
     if let Some(member) = duplicates::find(&tx, caller.organization, &roster, person).await?.first() {
         let says = if member.active {
             t!(accounts.invitee_has_other_address, name = member.name)
@@ -258,7 +258,7 @@ async fn join(
     if roster.members().any(|member| member.email == login.email) {
         return Err(Error::Conflict(t!(accounts.already_member).to_owned()));
     }
-    let person = duplicates::of_login(tx, invitation.organization, login).await?;
+    let person = duplicates::identify_login(tx, invitation.organization, login).await?;
     if !duplicates::find(tx, invitation.organization, &roster, person).await?.is_empty() {
         return Err(Error::Conflict(t!(accounts.member_under_other_address).to_owned()));
     }

@@ -2,6 +2,7 @@
 
 use super::{impact, members::apply, views};
 use crate::accounts::providers::Managed;
+use crate::accounts::providers::duplicates::identify_member;
 use crate::store::scim::users;
 use crate::store::{Tx, events, facts, members};
 use crate::{Caller, Error, System};
@@ -69,6 +70,35 @@ pub async fn keep(
     let view = view(&tx, caller, &Member { active: true, ..kept.clone() }, &changed).await?;
     tx.commit().await?;
     Ok(view)
+}
+
+/// Removes the mark from a member who is a person of their own after all. It doesn't reactivate them.
+///
+/// # Errors
+/// [`Error::NotFound`]; [`Error::Conflict`] for a member who is no duplicate, and while a provider knows both by one address; a
+/// missing permission.
+pub async fn separate(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
+    let tx = system.store.write_as(caller).await?;
+    tx.authorize(caller, Permission::MembersManage).await?;
+    let roster = facts::roster(&tx, caller.organization).await?;
+    let member = roster.member(id).ok_or(Error::NotFound(t!(errors.member)))?;
+    let counted = roster.duplicate_of(id).and_then(|id| roster.member(id));
+    let counted = counted.ok_or_else(|| Error::Conflict(t!(directory.no_duplicate, name = member.name)))?;
+    let own = identify_member(&tx, caller.organization, id).await?;
+    for other in roster.same_person(id).filter(|other| *other != id) {
+        let theirs = identify_member(&tx, caller.organization, other).await?;
+        let shared = own.all_addresses().find(|address| theirs.all_addresses().any(|other| other == *address));
+        if let Some(email) = shared.filter(|_| own.is_same_person(&theirs)) {
+            return Err(Error::Conflict(t!(directory.share_address, email)));
+        }
+    }
+    members::set_duplicate_of(&tx, id, None).await?;
+    let change = t!(directory.separated_members, one = member.email, other = counted.email);
+    events::tell(&tx, system, caller, t!(subjects.member, name = member.name), Happening::MemberChanged { change })
+        .await?;
+    let view = view(&tx, caller, member, &roster).await?;
+    tx.commit().await?;
+    Ok(MemberView { duplicate_of: None, ..view })
 }
 
 async fn view(tx: &Tx, caller: &Caller, member: &Member, roster: &Roster) -> Result<MemberView, Error> {

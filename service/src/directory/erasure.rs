@@ -65,6 +65,12 @@ async fn erasable(
     if erasures::is_erased(tx, id).await? {
         return Err(Error::Conflict(t!(directory.already_erased).to_owned()));
     }
+    // Their duplicate would count as a person of its own afterwards.
+    if let Some(duplicate) = roster.same_person(id).find_map(|other| roster.active(other))
+        && roster.duplicate_of(id).is_none()
+    {
+        return Err(Error::Conflict(t!(directory.erase_with_duplicate, email = duplicate.email, name = member.name)));
+    }
     // The provider would send them again, and they would be a new, active member.
     for connection in connections::of_organization(tx, caller.organization).await? {
         let Some(provider) = system.provider(&connection.issuer) else { continue };

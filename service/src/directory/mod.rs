@@ -3,7 +3,7 @@
 //! | module | verbs | changing needs |
 //! |---|---|---|
 //! | [`members`], [`teams`] | list, show, create, update, delete | `members.manage` |
-//! | [`duplicates`] | list members who are the same person as another; choose the one who counts | `members.manage` |
+//! | [`duplicates`] | list members who are the same person as another; choose the one who counts, or tell them apart | `members.manage` |
 //! | [`erasure`] | erase a member's personal data | `members.manage`, and to be an owner |
 //! | [`org_roles`], [`organization`] | list, create, update, delete; settings | `organization.manage` |
 //! | [`projects`], [`environments`], [`clusters`] | list, show, create, update, delete | `resources.manage` |

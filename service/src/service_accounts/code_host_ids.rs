@@ -19,7 +19,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView
     Ok(all)
 }
 
-/// Forgets an id, so that the next job under its name sets it. Returns the one that is forgotten.
+/// Deletes an id and returns it. The next job under its name sets a new one.
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.

@@ -132,9 +132,9 @@ async fn trusting(
         let (repository, branch) = (part(&repository), part(&claims.git_ref));
         let environment = claims.environment.as_ref().map(|name| t!(tokens.in_environment, name));
         let purpose = match claims.outside_event() {
+            _ if claims.is_for_pull_request() => t!(tokens.for_pull_request).to_owned(),
             Some(event) => t!(tokens.for_outside_event, event),
             None if claims.is_for_merge_request() => t!(tokens.for_merge_request).to_owned(),
-            None if claims.is_for_pull_request() => t!(tokens.for_pull_request).to_owned(),
             None => String::new(),
         };
         let job = format!("{repository}{branch}{purpose}{}", environment.unwrap_or_default());

@@ -7,7 +7,7 @@ use words::view;
 use super::ConfirmImpact;
 use crate::form::{self, Typed};
 use crate::kit::{Button, Card, ErrorSummary, Form, Notice, Tone};
-use crate::server_functions::members::KeepMember;
+use crate::server_functions::members::{KeepMember, SeparateMember};
 
 /// Lists the duplicates who are still active.
 #[component]
@@ -30,7 +30,7 @@ pub fn DuplicatesNotice(duplicates: Vec<MemberView>) -> impl IntoView {
     })
 }
 
-/// Says whose duplicate a member is, and lets an admin keep this one instead.
+/// Says whose duplicate a member is, and lets an admin keep this one instead, or tell the two apart.
 #[component]
 pub fn DuplicateCard(
     id: String,
@@ -42,14 +42,21 @@ pub fn DuplicateCard(
     let form = Typed::new(form::of::<KeepMember>());
     let href = format!("/settings/members/{}", counted.id);
     let explanation = t!(members.keep_text, email = counted.email);
+    let id_to_keep = id.clone();
     let keep = can_keep.then(|| {
         view! {
             <Form action={form::action::<KeepMember>()}>
                 <ErrorSummary title=t!(members.not_kept) errors=form.problems(&[]) />
-                <input type="hidden" name="id" value=id />
+                <input type="hidden" name="id" value=id_to_keep />
                 <p class="text-muted">{explanation}</p>
                 <ConfirmImpact impact=form.impact() />
                 <div class="actions"><Button>{t!(members.keep)}</Button></div>
+            </Form>
+            <Form action={form::action::<SeparateMember>()}>
+                <ErrorSummary title=t!(members.not_separated) errors={form::of::<SeparateMember>().problems(&[])} />
+                <input type="hidden" name="id" value=id />
+                <p class="text-muted">{t!(members.separate_text)}</p>
+                <div class="actions"><Button>{t!(members.separate)}</Button></div>
             </Form>
         }
     });

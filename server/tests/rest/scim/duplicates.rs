@@ -122,3 +122,38 @@ async fn the_last_owner_is_the_member_who_stays() {
     assert_eq!(scim.member("di@example.com").await["active"], true);
     assert_eq!(scim.member(OLD).await["active"], false);
 }
+
+#[tokio::test]
+async fn a_member_who_logs_in_with_an_owners_address_is_deactivated_though_the_login_is_refused() {
+    let scim = scim().await;
+    scim.api.world.verify(OLD).await;
+    scim.log_in("bo", OLD, &[]).await.unwrap();
+    assert!(no(scim.log_in("bo", "di@example.com", &[]).await).contains("is another address of a member"));
+    assert_eq!(scim.member(OLD).await["active"], false);
+}
+
+#[tokio::test]
+async fn a_user_who_lists_a_colleagues_address_gives_up_that_member_when_the_colleague_arrives() {
+    let scim = scim().await;
+    let emails = json!([{ "value": NEW, "primary": true }, { "value": OLD }]);
+    scim.send("POST", "/Users", json!({ "userName": NEW, "emails": emails })).await.expect(201);
+    let bo = scim.user(OLD).await;
+    scim.log_in("robert", NEW, &[]).await.unwrap();
+    scim.set(&bo, "active", false).await.expect(200);
+    assert_eq!(scim.active().await, [Some(false), Some(true)]);
+}
+
+#[tokio::test]
+async fn an_admin_undoes_a_wrong_match_once_the_address_is_corrected() {
+    let scim = scim().await;
+    scim.accept(&scim.invite(NEW).await.expect(201)).await.expect(201);
+    let user = scim.user(OLD).await;
+    scim.set(&user, "userName", NEW).await.expect(200);
+    let separation = format!("/members/{}/separation", id(&scim.member(NEW).await));
+    scim.api.post(&scim.di, &separation, json!({})).await.expect(409);
+
+    scim.set(&user, "userName", OLD).await.expect(200);
+    scim.api.post(&scim.di, &separation, json!({})).await.expect(200);
+    scim.by_hand(NEW, json!({ "active": true })).await.expect(200);
+    assert_eq!(scim.active().await, [Some(true), Some(true)]);
+}

@@ -24,8 +24,10 @@ pub(super) enum PublicKey {
     },
 }
 
+type Entries = Vec<(Value, Value)>;
+
 /// Reads the CBOR map at the start of `bytes`. Returns its entries, and the bytes that follow it.
-pub(super) fn read_map(mut bytes: &[u8]) -> Option<(Vec<(Value, Value)>, &[u8])> {
+pub(super) fn read_map(mut bytes: &[u8]) -> Option<(Entries, &[u8])> {
     let value: Value = ciborium::de::from_reader_with_recursion_limit(&mut bytes, MAX_DEPTH).ok()?;
     Some((value.into_map().ok()?, bytes))
 }

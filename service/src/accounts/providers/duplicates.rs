@@ -9,7 +9,8 @@ use crate::Error;
 use crate::accounts::is_verified;
 use crate::directory::grants;
 use crate::store::logins::Login;
-use crate::store::scim::{connections, users};
+use crate::store::scim::connections;
+use crate::store::scim::users::{self, StoredUser};
 use crate::store::{Tx, facts, logins, members, providers};
 use governance::ids::{MemberId, OrganizationId};
 use governance::people::{Identifiers, Member, Roster};
@@ -17,12 +18,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// Returns the identifiers of a login, which needn't be a member yet.
-pub(in crate::accounts) async fn of_login(
+pub(in crate::accounts) async fn identify_login(
     tx: &Tx,
     organization: OrganizationId,
     login: &Login,
 ) -> Result<Identifiers, Error> {
-    let mut known = of_address(&login.email);
+    let mut known = identify_address(&login.email);
     for link in providers::of_login(tx, login.id).await? {
         known.addresses.extend(Some(link.email).filter(|email| !email.is_empty()));
         known.subjects.insert(link.issuer, link.subject);
@@ -37,12 +38,16 @@ pub(in crate::accounts) async fn of_login(
     Ok(known)
 }
 
-pub(in crate::accounts) fn of_address(email: &str) -> Identifiers {
+pub(in crate::accounts) fn identify_address(email: &str) -> Identifiers {
     Identifiers { addresses: BTreeSet::from([email.to_owned()]), ..Identifiers::default() }
 }
 
-pub(super) async fn of_member(tx: &Tx, organization: OrganizationId, member: MemberId) -> Result<Identifiers, Error> {
-    of_login(tx, organization, &logins::of_member(tx, member).await?).await
+pub(crate) async fn identify_member(
+    tx: &Tx,
+    organization: OrganizationId,
+    member: MemberId,
+) -> Result<Identifiers, Error> {
+    identify_login(tx, organization, &logins::of_member(tx, member).await?).await
 }
 
 /// Returns the members who are the person with these identifiers, the active ones first.
@@ -55,11 +60,16 @@ pub(in crate::accounts) async fn find<'a>(
     let mut candidates = BTreeSet::new();
     let addresses: Vec<String> = person.all_addresses().cloned().collect();
     for connection in connections::of_organization(tx, organization).await? {
-        for address in addresses.iter().filter(|_| !person.scim_users.contains_key(&connection.id)) {
-            for user in users::with_address(tx, connection.id, address).await? {
-                match user.member {
-                    Some(member) => candidates.extend([member]),
-                    None => person.scim_addresses.extend(user.resource.attributes.addresses()),
+        if person.scim_users.contains_key(&connection.id) {
+            continue;
+        }
+        for address in &addresses {
+            for StoredUser { resource, member, .. } in users::with_address(tx, connection.id, address).await? {
+                candidates.extend(member);
+                // A user who hasn't joined yet is this person.
+                if member.is_none() {
+                    person.scim_addresses.extend(resource.attributes.addresses());
+                    person.scim_users.entry(connection.id).or_insert(resource.id);
                 }
             }
         }
@@ -69,7 +79,7 @@ pub(in crate::accounts) async fn find<'a>(
     candidates.extend(providers::members_with(tx, organization, addresses).await?);
     let mut found = Vec::new();
     for member in candidates.into_iter().filter_map(|id| roster.member(id)) {
-        if person.is_same_person(&of_member(tx, organization, member.id).await?) {
+        if person.is_same_person(&identify_member(tx, organization, member.id).await?) {
             found.push(member);
         }
     }
@@ -78,7 +88,7 @@ pub(in crate::accounts) async fn find<'a>(
 }
 
 /// Returns the other members who are the person with these identifiers, unless they are marked as one with `member`.
-pub(in crate::accounts) async fn unmarked<'a>(
+pub(in crate::accounts) async fn find_unmarked<'a>(
     tx: &Tx,
     organization: OrganizationId,
     roster: &'a Roster,
@@ -100,19 +110,32 @@ pub(super) async fn is_in_use(tx: &Tx, member: MemberId) -> Result<bool, Error> 
 /// whatever the addresses. Returns the roster as it is then.
 pub(super) async fn merge(sync: MemberSync<'_>, member: MemberId, also: Option<MemberId>) -> Result<Roster, Error> {
     let MemberSync { tx, organization, .. } = sync;
-    let person = of_member(tx, organization, member).await?;
+    let person = identify_member(tx, organization, member).await?;
     let roster = &unmark_other_people(sync, member, &person).await?;
-    let others = unmarked(tx, organization, roster, member, person).await?;
+    let others = find_unmarked(tx, organization, roster, member, person).await?;
     let same = others.iter().map(|other| other.id).chain(also).chain([member]);
     let counted: BTreeSet<MemberId> = same.map(|id| roster.counted_as(id)).collect();
-    let kept = choose(sync, roster, &counted).await?;
+    let kept = choose_kept(sync, roster, &counted).await?;
     for duplicate in counted.iter().flat_map(|id| roster.same_person(*id)).filter(|id| *id != kept) {
         users::pass_on(tx, duplicate, kept).await?;
         if roster.counted_as(duplicate) != kept {
             mark(sync, duplicate, kept).await?;
+            scim::deactivate_duplicate(sync, duplicate).await?;
         }
     }
     if counted.len() == 1 { Ok(roster.clone()) } else { facts::roster(tx, organization).await }
+}
+
+/// Marks the newer of two members as the duplicate of the older, and leaves both active for an admin to choose.
+pub(super) async fn mark_pair(sync: MemberSync<'_>, pair: [MemberId; 2]) -> Result<(), Error> {
+    let [one, other] = pair.map(|id| sync.roster.counted_as(id));
+    if one == other || pair.iter().any(|id| sync.roster.active(*id).is_none()) {
+        return Ok(());
+    }
+    for duplicate in sync.roster.same_person(one.max(other)) {
+        mark(sync, duplicate, one.min(other)).await?;
+    }
+    Ok(())
 }
 
 /// Removes the marks between a member and those whom a provider tells apart from them by now.
@@ -122,7 +145,7 @@ async fn unmark_other_people(sync: MemberSync<'_>, member: MemberId, person: &Id
         roster.duplicates().filter(|(duplicate, counted)| [*duplicate, *counted].contains(&member))
     {
         let other = if duplicate == member { counted } else { duplicate };
-        if person.is_other_person(&of_member(tx, organization, other).await?) {
+        if person.is_other_person(&identify_member(tx, organization, other).await?) {
             members::set_duplicate_of(tx, duplicate, None).await?;
             let change =
                 t!(single_sign_on.other_people, one = email(roster, duplicate), other = email(roster, counted));
@@ -133,13 +156,13 @@ async fn unmark_other_people(sync: MemberSync<'_>, member: MemberId, person: &Id
 }
 
 /// Chooses the member who stays: one who is active, an owner, linked, in use, managed, and the oldest, in this order.
-async fn choose(sync: MemberSync<'_>, roster: &Roster, members: &BTreeSet<MemberId>) -> Result<MemberId, Error> {
+async fn choose_kept(sync: MemberSync<'_>, roster: &Roster, members: &BTreeSet<MemberId>) -> Result<MemberId, Error> {
     if let [only] = Vec::from_iter(members)[..] {
         return Ok(*only);
     }
     let mut ranked = Vec::new();
     for &id in members {
-        let known = of_member(sync.tx, sync.organization, id).await?;
+        let known = identify_member(sync.tx, sync.organization, id).await?;
         let (linked, managed) = (!known.subjects.is_empty(), !known.scim_users.is_empty());
         let in_use = is_in_use(sync.tx, id).await?;
         ranked
@@ -152,8 +175,7 @@ async fn mark(sync: MemberSync<'_>, duplicate: MemberId, kept: MemberId) -> Resu
     let roster = sync.roster;
     members::set_duplicate_of(sync.tx, duplicate, Some(kept)).await?;
     let change = t!(single_sign_on.same_person, duplicate = email(roster, duplicate), kept = email(roster, kept));
-    sync.log_change(roster.member_name(duplicate), change).await?;
-    scim::deactivate_duplicate(sync, duplicate).await
+    sync.log_change(roster.member_name(duplicate), change).await
 }
 
 fn email(roster: &Roster, member: MemberId) -> &str {

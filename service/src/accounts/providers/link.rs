@@ -1,26 +1,42 @@
 //! Links the account of a provider to the login of someone who is logged in, whatever its address.
 
+use super::groups::MemberSync;
 use super::sign_in::{LinkChange, lock_organizations, update_memberships};
-use super::{Identity, duplicates};
+use super::{Identity, Provider, duplicates};
 use crate::accounts::factors::Proof;
 use crate::store::account_mails::{self, About};
 use crate::store::logins::Login;
 use crate::store::{Tx, facts, logins, members, providers};
 use crate::{Error, System};
+use governance::Timestamp;
 use governance::ids::LoginId;
 
 /// Links an account, and mails the login's holder. The link is a new way in, so it needs a recent `proof`, unless the provider
 /// verified the login's own address. An account moves over from a login whose members are all deactivated.
 ///
+/// The account of an active member is refused. But if the person just logged in to it, at `authenticated_at`, then they showed
+/// that both members are theirs, and one is marked as a duplicate.
+///
 /// # Errors
-/// [`Error::NotFound`] for an unknown provider; [`Error::Conflict`], in words, without a proof, for an address outside the
-/// provider's domains, for the account of another member, and where the login has another account there.
-pub async fn link(system: &System, login: LoginId, identity: &Identity, proof: Option<Proof>) -> Result<(), Error> {
+/// [`Error::NotFound`] for an unknown provider; [`Error::Conflict`], in words, without a proof, without a verified address in the
+/// provider's domains if it has any, for the account of another member, and where the login has another account there.
+pub async fn link(
+    system: &System,
+    login: LoginId,
+    identity: &Identity,
+    authenticated_at: Option<Timestamp>,
+    proof: Option<Proof>,
+) -> Result<(), Error> {
     let (provider, identity) = identity.checked(system)?;
+    // Anyone can have an account at such a provider, and enter an address of these domains there.
+    if identity.email.is_empty() && !provider.domains.is_empty() {
+        return Err(Error::Conflict(t!(single_sign_on.link_unverified, provider = provider.name)));
+    }
     let (tx, now) = (system.store.write().await?, system.now());
     let login = logins::find(&tx, login).await?.ok_or(Error::Unauthenticated)?;
     let is_own_address = identity.email == login.email;
-    if !is_own_address && !proof.is_some_and(|proof| proof.counts(now)) {
+    let is_proved = proof.is_some_and(|proof| proof.counts(now));
+    if !is_own_address && !is_proved {
         return Err(Error::Conflict(t!(single_sign_on.confirm_before_link).to_owned()));
     }
     lock_organizations(&tx, provider, login.id, LinkChange::Linked { taken_from: None }).await?;
@@ -36,6 +52,10 @@ pub async fn link(system: &System, login: LoginId, identity: &Identity, proof: O
     let earlier = providers::by_subject(&tx, &provider.issuer, &identity.subject).await?;
     if let Some(earlier) = &earlier {
         if !is_replaced_by(&tx, earlier.login, login.id).await? {
+            if is_proved && authenticated_at.is_some_and(|at| Proof { at, by: None }.counts(now)) {
+                Box::pin(mark_members(&tx, system, provider, login.id, earlier.login)).await?;
+                tx.commit().await?;
+            }
             return Err(taken());
         }
         providers::delete(&tx, earlier).await?;
@@ -47,11 +67,28 @@ pub async fn link(system: &System, login: LoginId, identity: &Identity, proof: O
         return Err(taken());
     }
     let change = LinkChange::Linked { taken_from: earlier.map(|link| link.login) };
-    Box::pin(update_memberships(&tx, system, provider, &identity, &login, change)).await?;
+    Box::pin(update_memberships(&tx, system, provider, &identity, &login, change)).await?.map_err(Error::Conflict)?;
 
     let about = About::ProviderLinked { provider: provider.name.clone() };
     account_mails::enqueue(&tx, Some(login.id), &login.email, &about, now).await?;
     tx.commit().await
+}
+
+/// Marks the members of two logins as one person, in each organization that has both.
+async fn mark_members(
+    tx: &Tx,
+    system: &System,
+    provider: &Provider,
+    one: LoginId,
+    other: LoginId,
+) -> Result<(), Error> {
+    for (organization, member, _) in logins::members(tx, one).await? {
+        if let Some(other) = providers::member(tx, organization, other).await? {
+            let roster = &facts::roster(tx, organization).await?;
+            duplicates::mark_pair(MemberSync { tx, system, organization, provider, roster }, [member, other]).await?;
+        }
+    }
+    Ok(())
 }
 
 /// Whether `old` is deactivated everywhere, and `new` is a member in each of its organizations. Elsewhere the account could let
@@ -66,7 +103,9 @@ async fn is_replaced_by(tx: &Tx, old: LoginId, new: LoginId) -> Result<bool, Err
 async fn is_address_of_other_member(tx: &Tx, login: &Login, email: &str) -> Result<bool, Error> {
     for (organization, member, _) in logins::members(tx, login.id).await?.into_iter().filter(|_| !email.is_empty()) {
         let roster = facts::roster(tx, organization).await?;
-        for other in duplicates::unmarked(tx, organization, &roster, member, duplicates::of_address(email)).await? {
+        for other in
+            duplicates::find_unmarked(tx, organization, &roster, member, duplicates::identify_address(email)).await?
+        {
             if other.active && duplicates::is_in_use(tx, other.id).await? {
                 return Ok(true);
             }

@@ -15,7 +15,7 @@
 //! Which providers there are is a setting of the server. The server talks to them, and checks what they say; here, it is
 //! taken for true. The decisions are in [`governance::single_sign_on`].
 
-pub(super) mod duplicates;
+pub(crate) mod duplicates;
 mod groups;
 mod link;
 pub mod login_link;

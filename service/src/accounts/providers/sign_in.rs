@@ -4,7 +4,7 @@
 //! has verified. The login's holder must have verified the address, too, or be logged in: else someone could make a login for an
 //! address that isn't theirs, and wait for its owner. Where there is no login, one is created if an organization lets the person
 //! join, or if they have an invitation. Each time, the person's groups decide anew. All of it is one transaction, so a refused
-//! login leaves nothing behind.
+//! login leaves nothing behind but the new address of a known account.
 
 use super::groups::MemberSync;
 use super::{Provider, duplicates, scim};
@@ -75,7 +75,7 @@ pub async fn sign_in(
     let (provider, identity) = identity.checked(system)?;
     let tx = system.store.write().await?;
     let (login, change) = match providers::by_subject(&tx, &provider.issuer, &identity.subject).await? {
-        Some(known) => known_login(&tx, system, &identity, known).await?,
+        Some(known) => known_login(&tx, system, provider, &identity, known).await?,
         None if sent_email.is_empty() => {
             return Err(Error::Conflict(t!(single_sign_on.no_email, provider = provider.name)));
         }
@@ -90,8 +90,11 @@ pub async fn sign_in(
         None => None,
     };
     let first = Box::pin(update_memberships(&tx, system, provider, &identity, &login, change)).await?;
-    tx.commit().await?;
-    Ok(SignedIn { login: login.id, organization: entered.unwrap_or(first) })
+    // A new address can show that this member is a duplicate. That holds even though they can't log in now.
+    if first.is_ok() || change == LinkChange::NewAddress {
+        tx.commit().await?;
+    }
+    Ok(SignedIn { login: login.id, organization: entered.unwrap_or(first.map_err(Error::Conflict)?) })
 }
 
 /// The change that a login with a provider brought to its link.
@@ -106,7 +109,8 @@ pub(super) enum LinkChange {
     },
 }
 
-/// Locks the organizations that a login with this provider can change, in the order of their ids, and returns them.
+/// Locks the organizations that a login with this provider can change, in the order of their ids, and returns them. Call it before
+/// the first write, as all writers lock organizations first.
 pub(super) async fn lock_organizations(
     tx: &Tx,
     provider: &Provider,
@@ -124,10 +128,8 @@ pub(super) async fn lock_organizations(
     Ok(concerned)
 }
 
-/// Applies what the provider said to the login's members. Returns their first organization by name.
-///
-/// # Errors
-/// [`Error::Conflict`] where they are no active member anywhere.
+/// Applies what the provider said to the login's members. Returns their first organization by name, or why they are an active
+/// member of none.
 pub(super) async fn update_memberships(
     tx: &Tx,
     system: &System,
@@ -135,7 +137,7 @@ pub(super) async fn update_memberships(
     identity: &Identity,
     login: &Login,
     change: LinkChange,
-) -> Result<OrganizationId, Error> {
+) -> Result<Result<OrganizationId, String>, Error> {
     let concerned = lock_organizations(tx, provider, login.id, change).await?;
     for &organization in &concerned {
         let roster = &facts::roster(tx, organization).await?;
@@ -146,14 +148,14 @@ pub(super) async fn update_memberships(
 
     let memberships = members::memberships(tx, login.id).await?;
     let Some(first) = memberships.first().map(|held| held.organization.id) else {
-        return Err(Error::Conflict(why_no_member(tx, provider, identity, login, &concerned).await?));
+        return Ok(Err(why_no_member(tx, provider, identity, login, &concerned).await?));
     };
     for held in memberships.iter().filter(|_| matches!(change, LinkChange::Linked { .. })) {
         let (actor, subject) = (Actor::member(held.member), t!(subjects.member, name = held.name));
         let happening = Happening::ProviderLinked { provider: provider.name.clone() };
         events::tell_of(tx, system, held.organization.id, actor, subject, happening).await?;
     }
-    Ok(first)
+    Ok(Ok(first))
 }
 
 async fn why_no_member(
@@ -167,7 +169,7 @@ async fn why_no_member(
     let mut is_known = !logins::members(tx, login.id).await?.is_empty();
     for &organization in organizations {
         let (roster, person) =
-            (facts::roster(tx, organization).await?, duplicates::of_login(tx, organization, login).await?);
+            (facts::roster(tx, organization).await?, duplicates::identify_login(tx, organization, login).await?);
         match duplicates::find(tx, organization, &roster, person).await?.first() {
             Some(member) if member.active => {
                 return Ok(t!(single_sign_on.address_of_member, email, provider = provider.name));
@@ -179,14 +181,22 @@ async fn why_no_member(
 }
 
 /// Returns the login of an account that is linked, and stores what the provider says of it now.
-async fn known_login(tx: &Tx, system: &System, identity: &Identity, known: Link) -> Result<(Login, LinkChange), Error> {
+async fn known_login(
+    tx: &Tx,
+    system: &System,
+    provider: &Provider,
+    identity: &Identity,
+    known: Link,
+) -> Result<(Login, LinkChange), Error> {
     let mut link = identity.link_to(known.login, system.now());
     if link.email.is_empty() {
         link.email.clone_from(&known.email);
     }
+    let change = if link.email == known.email { LinkChange::None } else { LinkChange::NewAddress };
+    lock_organizations(tx, provider, known.login, change).await?;
     providers::used(tx, &link).await?;
     let login = logins::find(tx, known.login).await?.ok_or_else(|| Error::internal("a link without a login"))?;
-    Ok((login, if link.email == known.email { LinkChange::None } else { LinkChange::NewAddress }))
+    Ok((login, change))
 }
 
 /// Links an unknown account to the login with its verified address, or to a new one.
@@ -200,10 +210,12 @@ async fn login_by_address(
     let (now, email) = (system.now(), identity.email.as_str());
     let (login, change) = match logins::by_email(tx, email).await? {
         Some(login) => {
+            let change = LinkChange::Linked { taken_from: None };
+            lock_organizations(tx, provider, login.id, change).await?;
             if holder != Some(login.id) && !is_verified(tx, login.id).await? {
                 claim(tx, system, provider, &login).await?;
             }
-            (login, LinkChange::Linked { taken_from: None })
+            (login, change)
         }
         None => {
             let login = Login {
@@ -212,6 +224,7 @@ async fn login_by_address(
                 name: name_of(identity),
                 password_hash: String::new(),
             };
+            lock_organizations(tx, provider, login.id, LinkChange::None).await?;
             logins::insert(tx, &login, now).await?;
             (login, LinkChange::None)
         }
@@ -286,7 +299,7 @@ async fn bring_up_to_date(
     if roles.is_empty() {
         return Ok(());
     }
-    let known = duplicates::of_login(tx, organization, login).await?;
+    let known = duplicates::identify_login(tx, organization, login).await?;
     if !duplicates::find(tx, organization, roster, known).await?.is_empty() {
         return Ok(());
     }

@@ -57,7 +57,9 @@ pub async fn by_email(tx: &Tx, connection: Uuid, email: &str) -> Result<Option<S
 /// Returns the users who have an address as any of theirs. The one whose main address it is comes first.
 pub async fn with_address(tx: &Tx, connection: Uuid, address: &str) -> Result<Vec<StoredUser>, Error> {
     // The other addresses are only in the JSON, so this reads every user. It runs only for people who have no user.
-    let in_json = Func::lower(Expr::col(C::Attributes)).like(format!("%{address}%"));
+    // SQLite changes the case of ASCII letters only.
+    let pattern = if address.is_ascii() { format!("%{address}%") } else { "%".to_owned() };
+    let in_json = Func::lower(Expr::col(C::Attributes)).like(pattern);
     let mut found = all(tx, connection, C::Email.eq(address).or(in_json)).await?;
     found.retain(|user| user.resource.attributes.addresses().contains(address));
     found.sort_by_key(|user| user.resource.attributes.email() != address);

@@ -40,7 +40,7 @@ pub fn CodeHostIdsPage() -> impl IntoView {
 fn body(viewer: Viewer, ids: Vec<CodeHostIdView>, searched: String) -> impl IntoView {
     let (moment, more) = (viewer.moment, ids.len().saturating_sub(MAX_ROWS));
     let search = (more > 0 || !searched.is_empty()).then(|| {
-        view! { <Filters label=t!(service_accounts.ids_search) search=t!(service_accounts.ids_search) searched>{()}</Filters> }
+        view! { <Filters label=t!(service_accounts.ids_search) search=t!(service_accounts.ids_search) searched>""</Filters> }
     });
     let list = if ids.is_empty() {
         Either::Left(view! {

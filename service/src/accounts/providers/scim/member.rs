@@ -89,7 +89,7 @@ pub(in crate::accounts::providers) async fn at_login(
         return Ok(member.is_none());
     }
     if member.is_none() {
-        let person = duplicates::of_login(tx, sync.organization, login).await?;
+        let person = duplicates::identify_login(tx, sync.organization, login).await?;
         let same = duplicates::find(tx, sync.organization, sync.roster, person).await?;
         if user.active && same.iter().all(|other| !other.active) {
             Box::pin(join(sync, &connection, &mut user, Some(login.clone()))).await?;
@@ -150,8 +150,15 @@ async fn member_for(
 ) -> Result<Option<MemberId>, Error> {
     let email = user.resource.attributes.email();
     if let Some(member) = sync.roster.members().find(|member| member.email == email) {
-        if users::of_member(sync.tx, connection.id, member.id).await?.is_some() {
-            return Err(Error::Conflict(t!(single_sign_on.member_of_other_user, email)));
+        if let Some(other) = users::of_member(sync.tx, connection.id, member.id).await? {
+            // The other user can list a colleague's address among theirs, and have got the member by that alone.
+            let theirs = &other.resource.attributes;
+            let is_linked =
+                !duplicates::identify_member(sync.tx, sync.organization, member.id).await?.subjects.is_empty();
+            if is_linked || theirs.email() == email || !theirs.addresses().contains(&email) {
+                return Err(Error::Conflict(t!(single_sign_on.member_of_other_user, email)));
+            }
+            users::save(sync.tx, connection.id, &StoredUser { member: None, ..other }).await?;
         }
         return Ok(Some(member.id));
     }

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 pub(super) async fn deactivate_person(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
     let MemberSync { tx, organization, roster, .. } = sync;
     deactivate(sync, member).await?;
-    let person = duplicates::of_member(tx, organization, member.id).await?;
+    let person = duplicates::identify_member(tx, organization, member.id).await?;
     let found = duplicates::find(tx, organization, roster, person).await?.into_iter().map(|other| other.id);
     let same: BTreeSet<MemberId> = found.chain([member.id]).flat_map(|id| roster.same_person(id)).collect();
     for other in same.into_iter().filter(|id| *id != member.id) {

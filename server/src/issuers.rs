@@ -16,7 +16,7 @@ use serde_json::Value;
 use tokio::sync::OnceCell;
 
 use crate::jwt::Jwt;
-use crate::outgoing::connections::{Connections, fault};
+use crate::outgoing::connections::Connections;
 
 /// How long what an issuer publishes counts before it's fetched again.
 const KEPT: TimeDelta = TimeDelta::hours(1);
@@ -199,11 +199,13 @@ pub async fn call(connections: &Connections, request: Request<Vec<u8>>) -> Resul
 
 async fn send(connections: &Connections, request: Request<Vec<u8>>) -> Result<Response<Vec<u8>>, Fault> {
     let (head, body) = request.into_parts();
-    let request = connections.request(head.method, &head.uri.to_string()).await?.headers(head.headers);
+    let url = head.uri.to_string();
+    let fault = |error| connections.fault(&url, &error);
+    let request = connections.request(head.method, &url).await?.headers(head.headers);
     let request = if body.is_empty() { request } else { request.body(body) };
-    let mut response = request.send().await.map_err(|error| fault(&error))?;
+    let mut response = request.send().await.map_err(fault)?;
     let mut body = Vec::new();
-    while let Some(chunk) = response.chunk().await.map_err(|error| fault(&error))? {
+    while let Some(chunk) = response.chunk().await.map_err(fault)? {
         body.extend_from_slice(&chunk);
         if body.len() > MOST {
             return Err(Fault::Connection(t!(problems.answer_too_large, most = MOST)));

@@ -179,7 +179,8 @@ async fn webhooks_use_their_own_proxy_only_for_addresses_that_they_can_call() {
     let variables =
         [("COUNTERSIGN_WEBHOOK_PROXY", proxy.url.as_str()), ("COUNTERSIGN_WEBHOOK_NETWORKS", "127.0.0.1,::1")];
     let open = Server::start(&variables).await;
-    open.try_webhook("https://localhost:9/").await;
+    let refused = open.try_webhook("https://localhost:9/").await;
+    assert!(refused["error"].as_str().unwrap().contains("the proxy can't be reached, or refused"), "{refused}");
     assert!(proxy.request("connect localhost:9 ").is_some());
     // Without TLS, the proxy gets the address that was checked.
     open.try_webhook("http://localhost:9/plain").await;

@@ -117,6 +117,15 @@ impl Connections {
         }
     }
 
+    /// Returns why a request to `url` got no answer, and names the proxy if the connection to it failed.
+    pub fn fault(&self, url: &str, error: &reqwest::Error) -> Fault {
+        let is_proxied = Endpoint::from_str(url).is_ok_and(|endpoint| self.proxies.intercepts(&endpoint));
+        match fault(error) {
+            Fault::Connection(why) if is_proxied && error.is_connect() => Fault::Connection(t!(problems.at_proxy, why)),
+            other => other,
+        }
+    }
+
     /// Checks every address of a name, since the proxy can choose any. Returns the first, if it has one here.
     async fn check_name(&self, endpoint: &Endpoint) -> Result<Option<IpAddr>, Fault> {
         if endpoint.address().is_some() {
@@ -144,7 +153,7 @@ impl Connections {
 
 /// Why there was no answer: what the name's resolution refused, what is wrong with TLS, or the innermost cause in its own
 /// words.
-pub fn fault(error: &reqwest::Error) -> Fault {
+fn fault(error: &reqwest::Error) -> Fault {
     if let Some(bad) = tls::cause(error) {
         return Fault::Tls(tls::in_words(bad));
     }

@@ -9,7 +9,7 @@ use service::System;
 use service::webhooks::sending::{Attempt, Outgoing};
 
 use super::Proxies;
-use super::connections::{Connections, Unresolved, fault};
+use super::connections::{Connections, Unresolved};
 
 /// How long an attempt may take, from the name's resolution to the head of the answer.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -73,7 +73,7 @@ impl Sender {
                 request = request.header(name, value);
             }
         }
-        request.body(outgoing.body.to_owned()).send().await.map_err(|error| fault(&error))
+        request.body(outgoing.body.to_owned()).send().await.map_err(|error| self.0.fault(outgoing.url, &error))
     }
 }
 

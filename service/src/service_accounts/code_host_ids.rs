@@ -55,8 +55,11 @@ pub(super) async fn check(
     now: Timestamp,
 ) -> Result<(), Error> {
     for named in claims.named_ids(pipeline.host) {
-        if store::pin(tx, organization, pipeline, &named, now).await? != named.id {
-            return Err(Error::IdToken(t!(tokens.id_changed, name = named.name, host = pipeline.host.title())));
+        if let Some(stored) = store::pin(tx, organization, pipeline, &named, now).await?
+            && named.id.as_ref() != Some(&stored)
+        {
+            let (host, id) = (pipeline.host.title(), named.id.as_deref().unwrap_or(t!(tokens.no_id)));
+            return Err(Error::IdToken(t!(tokens.id_changed, name = named.name, host, id, stored)));
         }
     }
     Ok(())

@@ -6,7 +6,7 @@ use words::view;
 
 use super::ConfirmImpact;
 use crate::form::{self, Typed};
-use crate::kit::{Button, Card, ErrorSummary, Form, Notice, Tone};
+use crate::kit::{Button, Card, ErrorSummary, Form, Notice, Tone, Variant};
 use crate::server_functions::members::{KeepMember, SeparateMember};
 
 /// Lists the duplicates who are still active.
@@ -50,7 +50,7 @@ pub fn DuplicateCard(
                 <input type="hidden" name="id" value=id_to_keep />
                 <p class="text-muted">{explanation}</p>
                 <ConfirmImpact impact=form.impact() />
-                <div class="actions"><Button>{t!(members.keep)}</Button></div>
+                <div class="actions"><Button variant=Variant::DangerQuiet>{t!(members.keep)}</Button></div>
             </Form>
             <Form action={form::action::<SeparateMember>()}>
                 <ErrorSummary title=t!(members.not_separated) errors={form::of::<SeparateMember>().problems(&[])} />

@@ -79,6 +79,9 @@ pub fn TokenRow(
     let outside_events =
         outside_events.map(|_| view! { <p class="text-sm text-muted">{t!(tokens.outside_events)}</p> });
     let known_by = match &token.pipeline {
+        Some(pipeline) if pipeline.issuer != pipeline.host.issuer() => {
+            t!(tokens.pipeline_jobs, host = pipeline.issuer).into_any()
+        }
         Some(pipeline) => t!(tokens.pipeline_jobs, host = pipeline.host.title()).into_any(),
         None => view! { <Code>{token.prefix} "…"</Code> }.into_any(),
     };

@@ -128,7 +128,7 @@ async fn a_member_who_logs_in_with_an_owners_address_is_deactivated_though_the_l
     let scim = scim().await;
     scim.api.world.verify(OLD).await;
     scim.log_in("bo", OLD, &[]).await.unwrap();
-    assert!(no(scim.log_in("bo", "di@example.com", &[]).await).contains("is another address of a member"));
+    assert!(no(scim.log_in("bo", "di@example.com", &[]).await).contains("belongs to a duplicate of you"));
     assert_eq!(scim.member(OLD).await["active"], false);
 }
 

@@ -170,6 +170,10 @@ async fn why_no_member(
     for &organization in organizations {
         let (roster, person) =
             (facts::roster(tx, organization).await?, duplicates::identify_login(tx, organization, login).await?);
+        let own = providers::member(tx, organization, login.id).await?;
+        if own.and_then(|own| roster.active(roster.duplicate_of(own)?)).is_some() {
+            return Ok(t!(single_sign_on.duplicate_login, provider = provider.name));
+        }
         match duplicates::find(tx, organization, &roster, person).await?.first() {
             Some(member) if member.active => {
                 return Ok(t!(single_sign_on.address_of_member, email, provider = provider.name));

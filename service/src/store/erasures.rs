@@ -22,7 +22,7 @@ use governance::ids::{EventId, LoginId, MemberId, OrganizationId};
 use governance::names;
 use governance::people::{Member, Roster};
 use governance::request::State;
-use sea_orm::sea_query::{CaseStatement, Expr, ExprTrait, Query};
+use sea_orm::sea_query::{CaseStatement, Expr, ExprTrait, LockType, Query};
 use sea_orm::{
     ActiveModelTrait, ColumnTrait, ConnectionTrait, DatabaseBackend, EntityTrait, FromQueryResult, IntoActiveModel,
     PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
@@ -399,7 +399,9 @@ fn words_without(person: &Person, row: &events::Model) -> Option<(String, Value)
 /// Only internal ones.
 pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &SigningKey) -> Result<(), Error> {
     let ids = found.events.iter().copied();
-    let theirs = events::Entity::find().filter(events::Column::Id.is_in(ids)).lock_exclusive().all(&**tx).await?;
+    // `FOR UPDATE` would deadlock with a webhook worker, which locks its delivery and then checks the event's foreign key.
+    let theirs = events::Entity::find().filter(events::Column::Id.is_in(ids)).lock(LockType::NoKeyUpdate);
+    let theirs = theirs.all(&**tx).await?;
     let renewed = theirs.iter().any(|row| row.salt.is_none() && row.erased.is_none());
     if renewed {
         let postgres = tx.get_database_backend() == DatabaseBackend::Postgres;

@@ -114,6 +114,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/settings/webhooks/new?preset=security",
       ...(await webhook(page)),
       await serviceAccount(page),
+      "/settings/service-accounts/ids",
     ];
   },
   documentation: async (page) => {

@@ -104,9 +104,6 @@ pub async fn step_up(required: bool) -> Result<Option<Ways>, Refused> {
 }
 
 /// Signs in: in a new session, whose id nobody can have known before.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn sign_in(signed_in: SignedIn) -> Result<(), Refused> {
     Ok(visit()?.sign_in(signed_in).await?)
 }

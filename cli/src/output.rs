@@ -23,9 +23,6 @@ pub enum Output {
 }
 
 /// Writes a value as one indented JSON document.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn json(out: &mut dyn Write, value: &impl Serialize) -> io::Result<()> {
     serde_json::to_writer_pretty(&mut *out, value)?;
     writeln!(out)

@@ -17,9 +17,6 @@ const MOST: u64 = 100;
 const TOGETHER: Duration = Duration::from_millis(150);
 
 /// The sequence of the newest event of the caller's organization.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
     organizations::event_sequence(&system.store.read().await?, caller.organization).await
 }
@@ -70,9 +67,6 @@ pub struct Follow {
 
 impl Follow {
     /// Follows from an event on; from now on where none is named. The first news come at once.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn since(system: System, caller: Caller, since: Option<i64>) -> Result<Self, Error> {
         // Before the log is looked at, so that nothing falls between.
         let following = system.store.changes().follow(caller.organization);

@@ -59,9 +59,6 @@ pub struct Outdated {
 }
 
 /// The next piece of what is outdated, in any organization; `None` where nothing is.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn outdated(system: &System) -> Result<Option<Outdated>, Error> {
     let tx = system.store.read().await?;
     for id in organizations::all(&tx).await? {
@@ -133,9 +130,6 @@ impl Export<'_> {
 }
 
 /// Removes these payloads, and tells of it in the audit log.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn remove(system: &System, outdated: &Outdated) -> Result<(), Error> {
     let Outdated { organization, months, requests } = outdated;
     let ids: Vec<RequestId> = requests.iter().map(|(id, ..)| *id).collect();

@@ -83,9 +83,6 @@ impl Visit {
     }
 
     /// Who has to prove with a second factor who they are.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn second_step(&self) -> Result<Option<SignedIn>, Error> {
         let waiting = self.kept(Self::SECOND_STEP).await?;
         Ok(waiting.map(|(login, organization)| SignedIn { login, organization }))
@@ -118,9 +115,6 @@ impl Visit {
 
     /// Lets in someone whom a provider vouches for. That counts as both steps, but for organizations that require a second factor:
     /// there it's asked for, too. The login is proof from `authenticated_at` on, since the provider can answer without asking.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn sign_in_with_provider(
         &self,
         signed_in: SignedIn,
@@ -166,9 +160,6 @@ impl Visit {
     }
 
     /// Notes how the person of the session proved just now who they are.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn note_proof(&self, proof: Proof) -> Result<(), Error> {
         if proof.by.is_some() {
             self.note_second_factor().await?;
@@ -182,17 +173,11 @@ impl Visit {
     }
 
     /// When and how the person of the session proved last who they are.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn proof(&self) -> Result<Option<Proof>, Error> {
         self.session().get(PROOF).await.map_err(Error::internal)
     }
 
     /// Whether they used a second factor lately, so that they need none to approve.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn is_confirmed(&self) -> Result<bool, Error> {
         let now = self.system().now();
         Ok(self.confirmation().await?.is_some_and(|confirmation| confirmation.counts(now)))
@@ -254,17 +239,11 @@ impl Visit {
     }
 
     /// Keeps what a passkey is to sign.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn keep_challenge(&self, challenge: &str) -> Result<(), Error> {
         self.keep(CHALLENGE, challenge).await
     }
 
     /// The challenge, once; empty where there is none, which nothing signs.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn take_challenge(&self) -> Result<String, Error> {
         let challenge = self.kept(CHALLENGE).await?;
         if challenge.is_some() {
@@ -275,25 +254,16 @@ impl Visit {
 
     /// The secret of the authenticator app that is being added: the same until it is there, so that an app that read it
     /// shows the right codes.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn new_app(&self) -> Result<Option<String>, Error> {
         self.kept(APP).await
     }
 
     /// Keeps that secret.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn keep_new_app(&self, secret: &str) -> Result<(), Error> {
         self.keep(APP, secret).await
     }
 
     /// Forgets it: the app was added.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn forget_new_app(&self) -> Result<(), Error> {
         self.session().remove_value(APP).await.map(drop).map_err(Error::internal)
     }

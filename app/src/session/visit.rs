@@ -151,9 +151,6 @@ impl Visit {
     }
 
     /// Signs in. Whoever has a second factor has to prove with it, too, who they are: the login page asks for it.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn sign_in(&self, signed_in: SignedIn) -> Result<(), Error> {
         if accounts::factors::any(&self.system, signed_in.login).await? {
             self.begin_anew(signed_in).await?;
@@ -202,9 +199,6 @@ impl Visit {
     }
 
     /// Ends the session.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn sign_out(&self) -> Result<(), Error> {
         self.known(|known| *known = Known::default());
         // Loads it first: a session that is there no more has no id to delete.

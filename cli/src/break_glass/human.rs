@@ -6,9 +6,6 @@ use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use std::io::{self, Write};
 
 /// Tells a session.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn print_session(session: &SessionView, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
     let holder = harmless(&session.holder.name);
     let (style, state) = match session.state {

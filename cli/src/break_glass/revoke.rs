@@ -28,9 +28,6 @@ pub struct Args {
 }
 
 /// Ends the session and prints it.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::in_person(&args.place).and_then(|client| Ok((revoked(args, &client)?, client.now())));
     match value_or_status(got, streams)? {

@@ -52,9 +52,6 @@ pub struct Args {
 }
 
 /// Starts the session and prints it.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::in_person(&args.place);
     let (client, started) = match value_or_status(got.and_then(|client| start(args, client)), streams)? {

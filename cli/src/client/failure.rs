@@ -58,9 +58,6 @@ pub struct Problem {
 
 impl Failure {
     /// Tells it, and gives the exit status for it.
-    ///
-    /// # Errors
-    /// When it cannot be written.
     pub fn tell(&self, err: &mut dyn Write) -> io::Result<u8> {
         match self {
             Self::Unusable(says) => writeln!(err, "{RED}{}{RED:#}: {says}", t!(common.error))?,
@@ -132,9 +129,6 @@ impl Problem {
     }
 
     /// Tells what the server refused, with every violation and every field.
-    ///
-    /// # Errors
-    /// When it cannot be written.
     pub fn tell(&self, err: &mut dyn Write) -> io::Result<()> {
         let says = if self.detail.is_empty() { &self.title } else { &self.detail };
         writeln!(err, "{RED}{}{RED:#}: {says}", t!(connection.refused))?;

@@ -18,9 +18,6 @@ pub struct Args {
 }
 
 /// Writes the file to standard output.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| client.get::<PolicyFile>("/policy-set", &[]));
     match value_or_status(got, streams)? {

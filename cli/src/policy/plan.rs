@@ -29,9 +29,6 @@ pub struct Args {
 }
 
 /// Makes the plan and tells it.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let Some(sources) = Sources::read(&args.files, streams.err)? else { return Ok(exit::UNREADABLE) };
     let got = Client::new(&args.server).and_then(|client| of(&sources, &client));

@@ -33,9 +33,6 @@ pub struct Args {
 }
 
 /// Cancels the request and tells it.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| cancelled(args, &client));
     match value_or_status(got, streams)? {

@@ -10,9 +10,6 @@ use governance::{StateName, Timestamp};
 use std::io::{self, Write};
 
 /// Prints a request with its policies and reviews.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
     heading(request, out)?;
     let RequestView { reason, requester, opened_by, via_token, payload, url, .. } = request;
@@ -94,9 +91,6 @@ fn execution(
 }
 
 /// Prints a request in few lines, for lists: what it is, whether a newer one replaces it, and what each policy still needs.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn print_summary(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
     heading(request, out)?;
     let reason = if request.reason.is_empty() { String::new() } else { format!(": {}", harmless(&request.reason)) };

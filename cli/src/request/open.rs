@@ -26,9 +26,6 @@ pub struct Args {
 }
 
 /// Opens the request and prints it.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| Ok((open(args, &client, streams)?, client.now())));
     match value_or_status(got, streams)? {

@@ -23,9 +23,6 @@ pub struct Args {
 }
 
 /// Shows the request.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| Ok((seen(args, &client)?, client)));
     match value_or_status(got, streams)? {

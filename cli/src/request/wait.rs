@@ -34,9 +34,6 @@ pub struct Args {
 }
 
 /// Waits, and gives the exit status for what the request came to.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let client = Client::new(&args.server).map(|client| client.patient(&Patience::new(args.patience)));
     let got = client.and_then(|client| wait(args, &client, streams));

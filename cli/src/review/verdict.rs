@@ -33,9 +33,6 @@ pub struct Args {
 }
 
 /// Reviews the request and prints it.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::in_person(&args.place);
     let got = got.and_then(|client| Ok((reviewed(verdict, args, &client)?, client.now())));

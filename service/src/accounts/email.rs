@@ -26,9 +26,6 @@ const LASTS: TimeDelta = TimeDelta::hours(1);
 
 /// Whether a login's holder proved that they get what is sent to its address. Only then can another system vouch for them by
 /// naming that address.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn is_verified(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     Ok(logins::account(tx, login).await?.is_some_and(|account| account.verified))
 }

@@ -11,9 +11,6 @@ use messages::mail::{AccountNews, Letter, account_letter};
 const AWAITED: TimeDelta = TimeDelta::hours(1);
 
 /// The name of the reader, if it is known, and their letter; `None` where there is nothing to tell any more.
-///
-/// # Errors
-/// Only internal ones.
 pub(crate) async fn compose(tx: &Tx, system: &System, mail: &AccountMail) -> Result<Option<(String, Letter)>, Error> {
     let mut name = match mail.login {
         Some(login) => logins::find(tx, login).await?.map(|login| login.name).unwrap_or_default(),

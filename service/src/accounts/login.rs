@@ -94,9 +94,6 @@ pub async fn change_password(
 }
 
 /// The organizations in which a login is an active member, by name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     members::memberships(&system.store.read_single().await?, login).await
 }

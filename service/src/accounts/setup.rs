@@ -16,9 +16,6 @@ use secrecy::SecretString;
 const LASTS: TimeDelta = TimeDelta::minutes(30);
 
 /// Whether there is no organization yet.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn needed(system: &System) -> Result<bool, Error> {
     Ok(!organizations::any(&system.store.read().await?).await?)
 }

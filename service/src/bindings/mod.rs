@@ -26,9 +26,6 @@ pub struct Filter {
 }
 
 /// The bindings that fit, the oldest first. Every member may see them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<Vec<BindingView>, Error> {
     // Who may change bindings is shown them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;

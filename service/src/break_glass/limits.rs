@@ -8,9 +8,6 @@ use governance::wire::break_glass::LimitsBody;
 use governance::wire::directory::TokenScope;
 
 /// The limits. Every member may see them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

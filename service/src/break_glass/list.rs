@@ -60,9 +60,6 @@ pub(super) async fn found(
 }
 
 /// How many sessions of one kind there are. Every member may see them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn count(system: &System, caller: &Caller, sessions: SessionFilter) -> Result<u64, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

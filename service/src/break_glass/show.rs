@@ -17,9 +17,6 @@ const WAITING: usize = 50;
 
 /// The requests for sessions that wait for approval, the oldest first; of the caller alone, if wanted. Every member
 /// may see them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn waiting(system: &System, caller: &Caller, own: bool) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let ids = {

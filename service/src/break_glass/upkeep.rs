@@ -16,9 +16,6 @@ const BATCH: u64 = 100;
 pub(crate) const FIRST_ZONE: TimeDelta = TimeDelta::hours(14);
 
 /// One round. What goes wrong with one session is logged and leaves the others alone.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn run(system: &System) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let now = system.now();

@@ -26,9 +26,6 @@ pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(
 
 /// Ends all in which a member has a part: who is deactivated neither approves nor lets others do it, and has to set them up
 /// anew if they come back.
-///
-/// # Errors
-/// Only internal ones.
 pub(crate) async fn end_of_member(
     tx: &Tx,
     system: &System,

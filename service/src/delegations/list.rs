@@ -47,9 +47,6 @@ pub struct OwnDelegations {
 }
 
 /// The caller's own delegations, and what the next one can be.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn own(system: &System, caller: &Caller) -> Result<OwnDelegations, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

@@ -32,9 +32,6 @@ impl Due {
 }
 
 /// One round. What goes wrong with one delegation is logged and leaves the others alone.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn run(system: &System) -> Result<(), Error> {
     let now = system.now();
     let mut due = Vec::new();

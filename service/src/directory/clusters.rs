@@ -17,9 +17,6 @@ use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
 /// The clusters by slug.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;

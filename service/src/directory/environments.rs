@@ -19,9 +19,6 @@ use governance::wire::directory::{EnvironmentBody, EnvironmentView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
 /// The environments by project and name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;

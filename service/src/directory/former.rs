@@ -41,9 +41,6 @@ pub async fn keeps_policies(
 
 /// After a project, an environment or a cluster was changed: keeps the names that it gave up, and what it was, for
 /// [`keeps_policies`].
-///
-/// # Errors
-/// Only internal ones.
 pub async fn keep_names(
     tx: &Tx,
     system: &System,

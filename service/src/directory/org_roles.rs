@@ -17,9 +17,6 @@ use governance::{FieldErrors, Permission, names};
 use std::collections::BTreeSet;
 
 /// The org roles by name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;

@@ -10,9 +10,6 @@ use governance::wire::directory::{OrganizationBody, OrganizationView};
 use governance::{FieldErrors, Permission, Settings, Superseding};
 
 /// The organization of the caller.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, Error> {
     let tx = reading(system, caller).await?;
     organizations::show(&tx, caller.organization).await

@@ -13,9 +13,6 @@ use governance::wire::directory::{ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
 
 /// The projects by slug, with their environments.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;

@@ -16,9 +16,6 @@ use governance::{FieldError, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// The teams by name, with their members.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -42,9 +39,6 @@ pub struct TeamSummary {
 }
 
 /// The teams by name, each with a few of its members. Unlike [`list`], it takes no longer for large teams.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSummary>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -63,9 +57,6 @@ pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSumma
 }
 
 /// The teams by name, to choose from. Quicker than [`list`], which names their members.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;

@@ -20,9 +20,6 @@ pub struct OwnFollowUp {
 }
 
 /// What the caller still has to do, the earliest due first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn follow_ups(system: &System, caller: &Caller) -> Result<Vec<OwnFollowUp>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -16,9 +16,6 @@ pub struct Gauges {
 }
 
 /// The figures of every organization, for the server's own administrator.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn gauges(system: &System) -> Result<Vec<Gauges>, Error> {
     let tx = system.store.read().await?;
     let now = system.now();

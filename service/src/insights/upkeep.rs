@@ -16,9 +16,6 @@ const PIECES: usize = 50;
 
 /// One round. Gives whether there is nothing left to count. What goes wrong with one organization is logged and leaves the
 /// others alone.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn run(system: &System) -> Result<bool, Error> {
     for _ in 0..PIECES {
         let pieces = counting::next(&system.store.read().await?, EVENTS).await?;

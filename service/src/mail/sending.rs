@@ -73,9 +73,6 @@ impl Parcel {
 
 /// Takes what is due: mails about accounts, for which people wait, then those of some members, alerts first. Nothing where no
 /// mail server is configured.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take(system: &System) -> Result<Vec<Parcel>, Error> {
     if system.mail_from().is_none() {
         return Ok(Vec::new());
@@ -168,9 +165,6 @@ async fn pack(tx: &Tx, system: &System, desk: &Desk, mails: Vec<Mail>) -> Result
 }
 
 /// Settles what came of an attempt: sent, to be tried again, or given up.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(system: &System, parcel: &Parcel, outcome: &Outcome) -> Result<(), Error> {
     let now = system.now();
     let random = rand::random();
@@ -194,9 +188,6 @@ pub async fn settle(system: &System, parcel: &Parcel, outcome: &Outcome) -> Resu
 
 /// Gives up what was due for long and nobody sent, such as where no mail server is configured any more, and removes a
 /// piece of what was sent long ago. Gives how much it removed.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn forget(system: &System) -> Result<u64, Error> {
     let tx = system.store.write().await?;
     mails::give_up(&tx, system.now() - UNSENT).await?;

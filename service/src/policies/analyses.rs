@@ -41,9 +41,6 @@ impl Default for Analyses {
 
 impl Analyses {
     /// Runs an analysis when its turn comes.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub(crate) async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
         let permit = self.permits.clone().acquire_owned().await.map_err(Error::internal)?;
         let work = move || {

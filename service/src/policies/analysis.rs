@@ -10,9 +10,6 @@ use governance::{Facts, Permission, Policy};
 
 /// What analysis finds wrong with the live policies, in the order of their names. Every member may
 /// see it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFinding>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

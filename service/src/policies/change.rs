@@ -134,9 +134,6 @@ pub(crate) struct ChangeAuthor {
 }
 
 /// Writes changes and their events. The organization is locked, and `applied` was worked out since.
-///
-/// # Errors
-/// Only internal ones.
 pub(crate) async fn write_changes(tx: &Tx, by: &ChangeAuthor, applied: &Applied) -> Result<(), Error> {
     for step in &applied.steps {
         write_change(tx, by, &step.change).await?;

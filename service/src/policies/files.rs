@@ -31,9 +31,6 @@ pub struct ApplyOptions {
 }
 
 /// All live policies, bindings and own actions as a file. Every member may see them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Error> {
     // Who may change them is shown them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;

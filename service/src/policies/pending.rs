@@ -24,9 +24,6 @@ pub struct PendingChange {
 /// The changes of policies that wait for approval, the oldest request first. Every member may see them.
 ///
 /// Only pending requests are looked at, so what was decided costs nothing.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChange>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -11,9 +11,6 @@ use governance::wire::policies::PolicyView;
 use governance::wire::{Page, Ref};
 
 /// Policies by name: the live ones, or the archived ones. Every member may see them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek) -> Result<Page<PolicyView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let after = seek.place::<TemplateId>()?;
@@ -31,9 +28,6 @@ pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek)
 }
 
 /// The names of the live policies, in their order.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

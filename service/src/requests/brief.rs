@@ -13,9 +13,6 @@ use messages::brief::{Brief, PayloadBrief};
 const COMPARED: i64 = 128 * 1024;
 
 /// What mail and chat say of a request that was read in this transaction, as it is now.
-///
-/// # Errors
-/// Only internal ones.
 pub(crate) async fn brief(
     tx: &Tx,
     system: &System,

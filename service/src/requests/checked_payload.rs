@@ -41,9 +41,6 @@ impl CheckedPayload {
     }
 
     /// With this schema.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn of(system: &System, body: &OpenBody, schema: Option<String>) -> Result<Self, Error> {
         let payload = match body.payload.clone().map(PayloadBody::check).transpose() {
             Ok(payload) => payload,

@@ -20,9 +20,6 @@ pub struct Counts {
 }
 
 /// How many requests wait.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn counts(system: &System, caller: &Caller) -> Result<Counts, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

@@ -11,9 +11,6 @@ const BATCH: u64 = 100;
 
 /// Tells what is due, once each. Gives of how many requests something was told. What goes wrong with one request is
 /// logged and leaves the others alone.
-///
-/// # Errors
-/// The database cannot be read.
 pub(super) async fn run(system: &System) -> Result<usize, Error> {
     let due = store::due(&system.store.read().await?, system.now(), BATCH).await?;
     let mut told = 0;

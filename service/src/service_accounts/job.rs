@@ -27,9 +27,6 @@ pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
 }
 
 /// Whether a service account trusts ID tokens of an issuer. Nothing is fetched from any other.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn trusts(system: &System, issuer: &str) -> Result<bool, Error> {
     let tx = system.store.read().await?;
     let all = tokens::of_pipelines(&tx).await?;

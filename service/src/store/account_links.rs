@@ -41,9 +41,6 @@ pub struct Link {
 }
 
 /// Adds a link.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(tx: &Tx, purpose: Purpose, link: &Link, hash: &str, now: Timestamp) -> Result<(), Error> {
     let row = account_links::ActiveModel {
         id: Set(Uuid::now_v7()),
@@ -60,9 +57,6 @@ pub async fn insert(tx: &Tx, purpose: Purpose, link: &Link, hash: &str, now: Tim
 }
 
 /// The same in the place of the login's older ones for this purpose.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn replace(tx: &Tx, purpose: Purpose, link: &Link, hash: &str, now: Timestamp) -> Result<(), Error> {
     let older = account_links::Entity::delete_many().filter(C::LoginId.eq(link.login.0));
     older.filter(C::Purpose.eq(purpose.key())).exec(&**tx).await?;
@@ -70,9 +64,6 @@ pub async fn replace(tx: &Tx, purpose: Purpose, link: &Link, hash: &str, now: Ti
 }
 
 /// The link with a secret of this hash, unless it has expired.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(tx: &Tx, purpose: Purpose, hash: &str, now: Timestamp) -> Result<Option<Link>, Error> {
     let query = account_links::Entity::find()
         .filter(C::SecretHash.eq(hash))
@@ -87,27 +78,18 @@ pub async fn find(tx: &Tx, purpose: Purpose, hash: &str, now: Timestamp) -> Resu
 }
 
 /// Uses a link up; tells whether it was there.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take(tx: &Tx, purpose: Purpose, hash: &str) -> Result<bool, Error> {
     let its = account_links::Entity::delete_many().filter(C::SecretHash.eq(hash));
     Ok(its.filter(C::Purpose.eq(purpose.key())).exec(&**tx).await?.rows_affected == 1)
 }
 
 /// Ends every link of a login.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_of(tx: &Tx, login: LoginId) -> Result<(), Error> {
     account_links::Entity::delete_many().filter(C::LoginId.eq(login.0)).exec(&**tx).await?;
     Ok(())
 }
 
 /// Removes what has expired.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_expired(tx: &Tx, now: Timestamp) -> Result<(), Error> {
     account_links::Entity::delete_many().filter(C::ExpiresAt.lte(now)).exec(&**tx).await?;
     Ok(())

@@ -65,9 +65,6 @@ pub struct AccountMail {
 }
 
 /// Puts a mail on its way, where mail goes out at all.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn enqueue(
     tx: &Tx,
     login: Option<LoginId>,
@@ -92,9 +89,6 @@ pub async fn enqueue(
 }
 
 /// The same in the place of what waits for this address about the same: however often someone asks, one is kept.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn enqueue_alone(tx: &Tx, address: &str, about: &About, now: Timestamp) -> Result<(), Error> {
     let same =
         account_mails::Entity::delete_many().filter(C::Address.eq(address)).filter(C::About.eq(json::write(about)?));
@@ -103,18 +97,12 @@ pub async fn enqueue_alone(tx: &Tx, address: &str, about: &About, now: Timestamp
 }
 
 /// What is due, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<Uuid>, Error> {
     let query = account_mails::Entity::find().select_only().column(C::Id).filter(C::NextAt.lte(now));
     Ok(query.order_by_asc(C::NextAt).limit(limit).into_tuple().all(&**tx).await?)
 }
 
 /// A mail that is due, locked; `None` where another process is about to take it, or did.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn lock_due(tx: &Tx, id: Uuid, now: Timestamp) -> Result<Option<AccountMail>, Error> {
     let query = account_mails::Entity::find_by_id(id).filter(C::NextAt.lte(now));
     let row = query.lock_with_behavior(LockType::Update, LockBehavior::SkipLocked).one(&**tx).await?;
@@ -132,9 +120,6 @@ pub async fn lock_due(tx: &Tx, id: Uuid, now: Timestamp) -> Result<Option<Accoun
 }
 
 /// Keeps that a mail is being sent, until an instant.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn taken(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> {
     account_mails::Entity::update_many()
         .col_expr(C::Attempts, Expr::col(C::Attempts).add(1))
@@ -146,9 +131,6 @@ pub async fn taken(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> {
 }
 
 /// Lets a mail wait until an instant, without an attempt.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn postpone(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> {
     let update = account_mails::Entity::update_many().col_expr(C::NextAt, Expr::value(until));
     update.filter(C::Id.eq(id)).exec(&**tx).await?;
@@ -156,9 +138,6 @@ pub async fn postpone(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> 
 }
 
 /// Writes what came of the `number`th attempt, where that still counts: the mail is tried again then, or done with.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(tx: &Tx, id: Uuid, number: u32, again: Option<Timestamp>) -> Result<(), Error> {
     let number = i32::try_from(number).map_err(Error::internal)?;
     match again {
@@ -175,18 +154,12 @@ pub async fn settle(tx: &Tx, id: Uuid, number: u32, again: Option<Timestamp>) ->
 }
 
 /// Removes a mail that is not needed any more.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn discard(tx: &Tx, id: Uuid) -> Result<(), Error> {
     account_mails::Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())
 }
 
 /// Removes what has been waiting since before an instant.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn forget(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     account_mails::Entity::delete_many().filter(C::CreatedAt.lt(before)).exec(&**tx).await?;
     Ok(())

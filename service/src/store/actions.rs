@@ -10,9 +10,6 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 
 /// All actions of an organization.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn read(tx: &Tx, organization: OrganizationId) -> Result<Actions, Error> {
     let rows = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await?;
     let action = |row: rows::Model| -> Result<CustomAction, Error> {
@@ -26,9 +23,6 @@ pub(super) async fn read(tx: &Tx, organization: OrganizationId) -> Result<Action
 }
 
 /// The action of a request, and what it meant when that was opened: what is kept of it, which is nothing for a built-in one.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) fn meant(key: &str, definition: Option<&str>) -> Result<(Action, Definition), Error> {
     let action: Action = key.parse().map_err(Error::internal)?;
     let definition = match definition {
@@ -39,9 +33,6 @@ pub(super) fn meant(key: &str, definition: Option<&str>) -> Result<(Action, Defi
 }
 
 /// Adds an action.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(tx: &Tx, organization: OrganizationId, action: &CustomAction) -> Result<(), Error> {
     let row = rows::ActiveModel {
         organization_id: Set(organization.0),
@@ -55,9 +46,6 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, action: &CustomAction
 }
 
 /// Gives an action another meaning. Its key stays.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update(tx: &Tx, organization: OrganizationId, action: &CustomAction) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::Definition, Expr::value(json::write(&action.definition)?))
@@ -70,9 +58,6 @@ pub async fn update(tx: &Tx, organization: OrganizationId, action: &CustomAction
 }
 
 /// Archives an action, or restores it with `None`.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_archived(
     tx: &Tx,
     organization: OrganizationId,

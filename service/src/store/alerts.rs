@@ -15,9 +15,6 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Alerts those who must see what was just appended: each event with its id and sequence.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn raise(
     tx: &Tx,
     organization: OrganizationId,
@@ -53,9 +50,6 @@ pub(super) async fn raise(
 }
 
 /// The caller's alerts below a sequence, the newest first; only those that are unread if wanted.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(
     tx: &Tx,
     caller: &Caller,
@@ -78,9 +72,6 @@ pub async fn find(
 }
 
 /// Who was alerted of a session's events: of how many, and how many of these alerts are read.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_session(
     tx: &Tx,
     organization: OrganizationId,
@@ -106,9 +97,6 @@ pub(super) fn select_unread(caller: &Caller) -> sea_orm::Select<alerts::Entity> 
 }
 
 /// The events of a session of which the caller has unread alerts.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unread_of_session(tx: &Tx, caller: &Caller, session: BreakGlassSessionId) -> Result<Vec<EventId>, Error> {
     let ids: Vec<Uuid> = own(caller)
         .select_only()
@@ -122,9 +110,6 @@ pub async fn unread_of_session(tx: &Tx, caller: &Caller, session: BreakGlassSess
 }
 
 /// Marks the caller's alerts of these events as read, or all up to a sequence.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn mark_read(tx: &Tx, caller: &Caller, which: Which<'_>, now: Timestamp) -> Result<(), Error> {
     // Other tabs of the reader count anew.
     tx.changed(caller.organization);

@@ -37,17 +37,11 @@ impl From<rows::Model> for StoredDelegation {
 }
 
 /// Those of an organization, in the order of their days.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<StoredDelegation>, Error> {
     unended_where(tx, organization, Condition::all()).await
 }
 
 /// The delegations from or to one member, in the order of their days.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unended_with(
     tx: &Tx,
     organization: OrganizationId,
@@ -68,9 +62,6 @@ async fn unended_where(
 }
 
 /// Those that could have to begin or to end by a day, of all organizations.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<StoredDelegation>, Error> {
     let begins = Condition::all().add(C::StartedAt.is_null()).add(C::FirstDay.lte(day));
     let query = rows::Entity::find()
@@ -82,9 +73,6 @@ pub async fn due(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<StoredDelega
 }
 
 /// Adds one, which begins at once if it `starts`.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -109,17 +97,11 @@ pub async fn insert(
 }
 
 /// Writes down that one begins.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn start(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
     mark(tx, id, C::StartedAt, now).await
 }
 
 /// Writes down that one is over.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn end(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
     mark(tx, id, C::EndedAt, now).await
 }

@@ -9,17 +9,11 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 
 /// Freezes an environment.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn freeze(tx: &Tx, id: EnvironmentId, by: MemberId, reason: &str, now: Timestamp) -> Result<(), Error> {
     set_freeze(tx, id, Some((now, by, reason))).await
 }
 
 /// Ends the freeze of an environment.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unfreeze(tx: &Tx, id: EnvironmentId) -> Result<(), Error> {
     set_freeze(tx, id, None).await
 }
@@ -37,9 +31,6 @@ async fn set_freeze(tx: &Tx, id: EnvironmentId, freeze: Option<(Timestamp, Membe
 
 /// Deletes a project with its environments; the rows stay for the history. Gives whether it had an executor, which
 /// is removed.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_project(tx: &Tx, id: ProjectId, now: Timestamp) -> Result<bool, Error> {
     environments::Entity::update_many()
         .col_expr(environments::Column::DeletedAt, Expr::value(now))

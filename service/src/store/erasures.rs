@@ -64,17 +64,11 @@ pub struct Found {
 }
 
 /// Whether a member's personal data was erased.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn is_erased(tx: &Tx, member: MemberId) -> Result<bool, Error> {
     Ok(rows::Entity::find().filter(rows::Column::MemberId.eq(member.0)).count(&**tx).await? > 0)
 }
 
 /// Replaces the reasons, comments and results that a member wrote.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn erase_texts(tx: &Tx, member: MemberId) -> Result<(), Error> {
     use break_glass_sessions::{Column as S, Entity as Sessions};
     let erased = || Expr::value(ERASED_TEXT);
@@ -131,9 +125,6 @@ async fn erase_results(tx: &Tx, member: MemberId) -> Result<(), Error> {
 }
 
 /// Makes a member an erased person, whose account holds nothing about them any more. The organization is locked.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn begin(
     tx: &Tx,
     organization: OrganizationId,
@@ -358,9 +349,6 @@ async fn erase_settings(tx: &Tx, member: MemberId) -> Result<(), Error> {
 }
 
 /// Those of whom the log can still have personal data, in all organizations.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn open(tx: &Tx) -> Result<Vec<OpenErasure>, Error> {
     let begun = rows::Entity::find().filter(rows::Column::Person.is_not_null()).all(&**tx).await?;
     let read = |row: rows::Model| {
@@ -371,9 +359,6 @@ pub async fn open(tx: &Tx) -> Result<Vec<OpenErasure>, Error> {
 }
 
 /// Looks through the next piece of the log. What can't be read there stays as it is.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn look(tx: &Tx, open: &OpenErasure) -> Result<Found, Error> {
     let newest = snapshot(tx, open.organization).await?.row.event_sequence;
     let searched = std::cmp::min(newest, open.searched + PIECE);
@@ -394,9 +379,6 @@ fn words_without(person: &Person, row: &events::Model) -> Option<(String, Value)
 }
 
 /// Erases what was found. The words are read anew: someone else's can have been erased from the same events meanwhile.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &SigningKey) -> Result<(), Error> {
     let ids = found.events.iter().copied();
     // `FOR UPDATE` would deadlock with a webhook worker, which locks its delivery and then checks the event's foreign key.
@@ -464,9 +446,6 @@ async fn refer(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Error> {
 }
 
 /// Once the whole log was looked through: erases what webhooks were sent, and forgets who it was.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn finish(tx: &Tx, open: &OpenErasure) -> Result<(), Error> {
     let OpenErasure { organization, person, .. } = open;
     deliveries::erase(tx, *organization, person).await?;

@@ -184,9 +184,6 @@ pub async fn next_request_number(tx: &Tx, organization: OrganizationId) -> Resul
 
 /// Lets the numbers of events go on behind the newest event where one stands already at the next number, which
 /// only somebody who writes to the database brings about. Else nothing could be appended any more.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error> {
     let count = organizations::Entity::find_by_id(organization.0).one(&**tx).await?;
     let count = count.ok_or(Error::NotFound(t!(errors.organization)))?.event_sequence;
@@ -210,9 +207,6 @@ pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error
 
 /// Lets the time by which break-glass sessions are judged go on from an instant, be it earlier than that of
 /// the newest event. The organization is locked, no session is active, and the end of each is written down.
-///
-/// # Errors
-/// Only internal ones.
 pub(crate) async fn count_from(tx: &Tx, organization: OrganizationId, at: Timestamp) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::EventAt, Expr::value(at))

@@ -120,18 +120,12 @@ pub async fn insert(tx: &Tx, executor: &Executor) -> Result<(), Error> {
 }
 
 /// Writes an executor that is there already, and was locked.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update(tx: &Tx, executor: &Executor) -> Result<(), Error> {
     to_row(executor)?.into_active_model().reset_all().update(&**tx).await?;
     Ok(())
 }
 
 /// Removes an executor. What is in its hands stays, without it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: ExecutorId) -> Result<(), Error> {
     rows::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
@@ -139,9 +133,6 @@ pub async fn delete(tx: &Tx, id: ExecutorId) -> Result<(), Error> {
 
 /// Removes that of a project or cluster which is deleted, and gives whether there was one. Callers carry out what it
 /// has not been given yet.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn delete_of(tx: &Tx, place: Place) -> Result<bool, Error> {
     let its = match place {
         Place::Project(id) => C::ProjectId.eq(id.0),
@@ -156,9 +147,6 @@ pub(super) async fn delete_of(tx: &Tx, place: Place) -> Result<bool, Error> {
 }
 
 /// The executors of an organization, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Executor>, Error> {
     Ok(snapshot(tx, organization).await?.facts.executors.clone())
 }
@@ -187,9 +175,6 @@ pub async fn lock(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Resu
 }
 
 /// One that may have been removed or disabled meanwhile.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn enabled(tx: &Tx, id: Option<ExecutorId>) -> Result<Option<Executor>, Error> {
     let Some(id) = id else { return Ok(None) };
     let query = rows::Entity::find_by_id(id.0).filter(C::Enabled.eq(true));

@@ -49,35 +49,23 @@ fn of_row(row: factors::Model) -> Result<Stored, Error> {
 }
 
 /// Whether a login has any.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     Ok(factors::Entity::find().filter(C::LoginId.eq(login.0)).limit(1).count(&**tx).await? > 0)
 }
 
 /// Those of a login, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_login(tx: &Tx, login: LoginId) -> Result<Vec<Stored>, Error> {
     let query = factors::Entity::find().filter(C::LoginId.eq(login.0)).order_by_asc(C::Id);
     query.all(&**tx).await?.into_iter().map(of_row).collect()
 }
 
 /// The same, to change them: nobody else does until the transaction ends.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn for_change(tx: &Tx, login: LoginId) -> Result<Vec<Stored>, Error> {
     logins::Entity::find_by_id(login.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
     of_login(tx, login).await
 }
 
 /// The passkey that a browser names so.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_credential(tx: &Tx, credential: &str) -> Result<Option<Stored>, Error> {
     let query = factors::Entity::find().filter(C::Credential.eq(credential));
     query.one(&**tx).await?.map(of_row).transpose()
@@ -115,9 +103,6 @@ pub async fn rename(tx: &Tx, login: LoginId, id: Uuid, name: &str) -> Result<(),
 }
 
 /// Removes one.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     factors::Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())
@@ -125,9 +110,6 @@ pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
 
 /// Notes that one was used, if nobody else used it since it was read. Tells whether it was so: a code works once.
 /// It also writes `verifies_user`.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn note_use(tx: &Tx, read: &Stored, counter: i64, now: Timestamp) -> Result<bool, Error> {
     let result = factors::Entity::update_many()
         .col_expr(C::Counter, Expr::value(counter))
@@ -141,17 +123,11 @@ pub async fn note_use(tx: &Tx, read: &Stored, counter: i64, now: Timestamp) -> R
 }
 
 /// How many recovery codes a login has left.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn recovery_codes_left(tx: &Tx, login: LoginId) -> Result<u64, Error> {
     Ok(recovery_codes::Entity::find().filter(R::LoginId.eq(login.0)).count(&**tx).await?)
 }
 
 /// Gives a login other recovery codes, or none.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn replace_recovery_codes(tx: &Tx, login: LoginId, hashes: &[String]) -> Result<(), Error> {
     recovery_codes::Entity::delete_many().filter(R::LoginId.eq(login.0)).exec(&**tx).await?;
     for hash in hashes {
@@ -162,9 +138,6 @@ pub async fn replace_recovery_codes(tx: &Tx, login: LoginId, hashes: &[String]) 
 }
 
 /// Uses a recovery code up, and tells whether there was one with this hash.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take_recovery_code(tx: &Tx, login: LoginId, hash: &str) -> Result<bool, Error> {
     let result = recovery_codes::Entity::delete_by_id((login.0, hash.to_owned())).exec(&**tx).await?;
     Ok(result.rows_affected == 1)

@@ -10,9 +10,6 @@ use sea_orm::sea_query::{Expr, ExprTrait, Order, Query, SelectStatement};
 use sea_orm::{ColumnTrait, ConnectionTrait};
 
 /// Whether a request of the organization was approved by people, and not for want of a policy.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn is_there(tx: &Tx, organization: OrganizationId) -> Result<bool, Error> {
     let query = select(organization);
     Ok(tx.query_one_raw(tx.get_database_backend().build(&query)).await?.is_some())

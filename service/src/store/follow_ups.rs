@@ -9,9 +9,6 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Se
 pub use rows::Model as Row;
 
 /// Those of a member that are not done. What is due first comes first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn open_of(tx: &Tx, organization: OrganizationId, owner: MemberId, limit: u64) -> Result<Vec<Row>, Error> {
     Ok(select_open_of(organization, owner, limit).all(&**tx).await?)
 }

@@ -38,9 +38,6 @@ fn of_row(row: invitations::Model) -> Result<Invitation, Error> {
 }
 
 /// Adds an invitation.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), Error> {
     let row = invitations::ActiveModel {
         id: Set(invitation.id.0),
@@ -61,9 +58,6 @@ pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), 
 }
 
 /// Gives an invitation a new secret; the older one opens nothing any more.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn renew(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
     invitations::Entity::update_many()
         .col_expr(invitations::Column::SecretHash, Expr::value(hash))
@@ -74,9 +68,6 @@ pub async fn renew(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
 }
 
 /// Gives an invitation the secret of the link that is mailed to the invited person, in the place of an older one.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
     invitations::Entity::update_many()
         .col_expr(invitations::Column::MailedHash, Expr::value(hash))
@@ -87,18 +78,12 @@ pub async fn set_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Err
 }
 
 /// Whether a secret of this hash was mailed to the invited person, and shown to nobody else.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn was_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<bool, Error> {
     let query = invitations::Entity::find_by_id(id.0).filter(invitations::Column::MailedHash.eq(hash));
     Ok(query.count(&**tx).await? > 0)
 }
 
 /// The invitations of an organization that wait, the newest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn waiting(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<Vec<Invitation>, Error> {
     let query = invitations::Entity::find()
         .filter(invitations::Column::OrganizationId.eq(organization.0))
@@ -138,17 +123,11 @@ pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp, lock: bool) -> Result<
 }
 
 /// Uses an invitation up.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn accept(tx: &Tx, id: InvitationId, now: Timestamp) -> Result<(), Error> {
     end(tx, id, invitations::Column::AcceptedAt, now).await
 }
 
 /// Takes an invitation back.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn revoke(tx: &Tx, id: InvitationId, now: Timestamp) -> Result<(), Error> {
     end(tx, id, invitations::Column::RevokedAt, now).await
 }

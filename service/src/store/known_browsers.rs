@@ -9,18 +9,12 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QuerySelect, QueryTrait, Set};
 
 /// Whether any browser of a login is known.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     let query = known_browsers::Entity::find().filter(C::LoginId.eq(login.0)).limit(1);
     Ok(query.count(&**tx).await? > 0)
 }
 
 /// Notes that someone logged in with a browser, and tells whether it was known before.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn note(tx: &Tx, login: LoginId, mark: &str, now: Timestamp) -> Result<bool, Error> {
     let seen = known_browsers::Entity::update_many()
         .col_expr(C::LastAt, Expr::value(now))
@@ -39,9 +33,6 @@ pub async fn note(tx: &Tx, login: LoginId, mark: &str, now: Timestamp) -> Result
 
 /// Forgets browsers that were last used before an instant, of those who logged in since. Whoever didn't keeps theirs: without
 /// any, the next login would pass for their first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn forget(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     let lately = known_browsers::Entity::find().select_only().column(C::LoginId).filter(C::LastAt.gte(before));
     known_browsers::Entity::delete_many()

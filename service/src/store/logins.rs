@@ -32,17 +32,11 @@ impl From<logins::Model> for Login {
 }
 
 /// A login by id.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(tx: &Tx, id: LoginId) -> Result<Option<Login>, Error> {
     Ok(logins::Entity::find_by_id(id.0).one(&**tx).await?.map(Login::from))
 }
 
 /// A login by its address.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_email(tx: &Tx, email: &str) -> Result<Option<Login>, Error> {
     let query = logins::Entity::find().filter(logins::Column::Email.eq(email));
     Ok(query.one(&**tx).await?.map(Login::from))
@@ -67,9 +61,6 @@ pub async fn insert(tx: &Tx, login: &Login, now: Timestamp) -> Result<(), Error>
 }
 
 /// Replaces the password if it still is the one whose hash was seen; tells whether it was.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_password(tx: &Tx, login: &Login, hash: &str) -> Result<bool, Error> {
     let result = logins::Entity::update_many()
         .col_expr(logins::Column::PasswordHash, Expr::value(hash))
@@ -91,9 +82,6 @@ pub struct Account {
 }
 
 /// A login's account.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn account(tx: &Tx, id: LoginId) -> Result<Option<Account>, Error> {
     let row = logins::Entity::find_by_id(id.0).one(&**tx).await?;
     Ok(row.map(|row| Account {
@@ -104,9 +92,6 @@ pub async fn account(tx: &Tx, id: LoginId) -> Result<Option<Account>, Error> {
 }
 
 /// Keeps that a login's address is verified, from now on if it wasn't before.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn verify(tx: &Tx, id: LoginId, now: Timestamp) -> Result<(), Error> {
     logins::Entity::update_many()
         .col_expr(logins::Column::VerifiedAt, Expr::value(now))
@@ -137,9 +122,6 @@ pub async fn change_email(tx: &Tx, id: LoginId, email: &str, verified_at: Option
 }
 
 /// Keeps whether a login's holder wants an email when someone logs in with a new browser.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_mails_new_logins(tx: &Tx, id: LoginId, wanted: bool) -> Result<(), Error> {
     logins::Entity::update_many()
         .col_expr(logins::Column::MailsNewLogins, Expr::value(wanted))
@@ -161,9 +143,6 @@ pub async fn of_member(tx: &Tx, member: MemberId) -> Result<Login, Error> {
 }
 
 /// Whether a login is a member of another organization, too, active or not.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn is_elsewhere(tx: &Tx, id: LoginId, organization: OrganizationId) -> Result<bool, Error> {
     let elsewhere = members::Entity::find()
         .filter(members::Column::LoginId.eq(id.0))
@@ -172,9 +151,6 @@ pub async fn is_elsewhere(tx: &Tx, id: LoginId, organization: OrganizationId) ->
 }
 
 /// Every member that a login is, active or not, with their name, in the order in which their organizations are locked.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn members(tx: &Tx, id: LoginId) -> Result<Vec<(OrganizationId, MemberId, String)>, Error> {
     let query = members::Entity::find().filter(members::Column::LoginId.eq(id.0));
     let rows = query.order_by_asc(members::Column::OrganizationId).all(&**tx).await?;

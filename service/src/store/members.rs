@@ -76,9 +76,6 @@ pub async fn set_duplicate_of(tx: &Tx, id: MemberId, counted: Option<MemberId>) 
 }
 
 /// Changes name and activity.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update(tx: &Tx, id: MemberId, name: &str, active: bool) -> Result<(), Error> {
     members::Entity::update_many()
         .col_expr(members::Column::Name, Expr::value(name))
@@ -90,17 +87,11 @@ pub async fn update(tx: &Tx, id: MemberId, name: &str, active: bool) -> Result<(
 }
 
 /// When each member of an organization joined.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn joined(tx: &Tx, organization: OrganizationId) -> Result<Arc<BTreeMap<MemberId, Timestamp>>, Error> {
     Ok(snapshot(tx, organization).await?.facts.joined.clone())
 }
 
 /// The members of an organization, by name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_name(tx: &Tx, organization: OrganizationId) -> Result<Arc<[MemberId]>, Error> {
     Ok(snapshot(tx, organization).await?.facts.by_name.clone())
 }
@@ -120,9 +111,6 @@ pub(super) async fn read_joined(
 }
 
 /// The organizations in which a login is an active member, by name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn memberships(tx: &Tx, login: LoginId) -> Result<Vec<Membership>, Error> {
     use organizations::{Column as O, Entity as Organizations};
     let organization = members::Entity::belongs_to(Organizations).from(members::Column::OrganizationId).to(O::Id);
@@ -159,9 +147,6 @@ pub async fn join(tx: &Tx, team: TeamId, joining: impl IntoIterator<Item = Membe
 }
 
 /// Takes members out of a team.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn leave(tx: &Tx, team: TeamId, leaving: impl IntoIterator<Item = MemberId>) -> Result<(), Error> {
     for member in leaving {
         team_members::Entity::delete_by_id((team.0, member.0)).exec(&**tx).await?;
@@ -182,9 +167,6 @@ pub async fn grant(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = Or
 }
 
 /// Takes roles from a member.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = OrgRoleId>) -> Result<(), Error> {
     for role in roles {
         member_roles::Entity::delete_by_id((member.0, role.0)).exec(&**tx).await?;
@@ -193,9 +175,6 @@ pub async fn take(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = Org
 }
 
 /// Gives a member the teams and org roles of another state, and takes those that aren't in it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(tx: &Tx, before: &Member, after: &Member) -> Result<(), Error> {
     take(tx, before.id, before.roles.difference(&after.roles).copied()).await?;
     grant(tx, before.id, after.roles.difference(&before.roles).copied()).await?;

@@ -17,17 +17,11 @@ use sea_orm::{
 };
 
 /// Whether there is any.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any(tx: &Tx) -> Result<bool, Error> {
     Ok(organizations::Entity::find().limit(1).count(&**tx).await? > 0)
 }
 
 /// All of them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn all(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
     let ids = organizations::Entity::find().select_only().column(organizations::Column::Id);
     let ids: Vec<uuid::Uuid> = ids.order_by_asc(organizations::Column::Id).into_tuple().all(&**tx).await?;
@@ -35,17 +29,11 @@ pub async fn all(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
 }
 
 /// Whether a slug is taken.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn slug_is_taken(tx: &Tx, slug: &str) -> Result<bool, Error> {
     Ok(organizations::Entity::find().filter(organizations::Column::Slug.eq(slug)).count(&**tx).await? > 0)
 }
 
 /// The organization that a text names, by slug or id.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn named(tx: &Tx, text: &str) -> Result<Option<OrganizationId>, Error> {
     use organizations::Column as C;
     let which = match text.parse::<uuid::Uuid>() {
@@ -132,9 +120,6 @@ pub async fn show(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, Error
 }
 
 /// Changes name and settings.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update(tx: &Tx, id: OrganizationId, name: &str, settings: &Settings) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::Name, Expr::value(name))
@@ -157,9 +142,6 @@ pub async fn requires_second_factor(tx: &Tx, id: OrganizationId) -> Result<bool,
 }
 
 /// Changes whether members need a second factor.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn require_second_factor(tx: &Tx, id: OrganizationId, required: bool) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::SecondFactorRequired, Expr::value(required))
@@ -170,9 +152,6 @@ pub async fn require_second_factor(tx: &Tx, id: OrganizationId, required: bool) 
 }
 
 /// Changes the limits of break-glass.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<(), Error> {
     use organizations::Column as C;
     organizations::Entity::update_many()

@@ -10,9 +10,6 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
 /// Whether the payload of a request, or of the one that it follows, takes at least so many bytes.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any_large(tx: &Tx, organization: OrganizationId, id: RequestId, least: i64) -> Result<bool, Error> {
     let both: Option<(Uuid, Option<Uuid>)> = requests::Entity::find_by_id(id.0)
         .select_only()
@@ -35,9 +32,6 @@ pub async fn any_large(tx: &Tx, organization: OrganizationId, id: RequestId, lea
 }
 
 /// The payload of a request, if it has one that takes fewer bytes than this.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn small(tx: &Tx, id: RequestId, most: i64) -> Result<Option<Payload>, Error> {
     let row = payloads::Entity::find_by_id(id.0).filter(size().lt(most)).one(&**tx).await?;
     row.map(|row| json::read(&row.payload)).transpose()

@@ -42,9 +42,6 @@ pub async fn insert(tx: &Tx, session: &PipelineSession, now: Timestamp) -> Resul
 }
 
 /// Whether an ID token was taken before.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn is_taken(tx: &Tx, id_token_hash: &str) -> Result<bool, Error> {
     use pipeline_sessions::{Column, Entity};
     let found = Entity::find().filter(Column::IdTokenHash.eq(id_token_hash)).one(&**tx).await?;

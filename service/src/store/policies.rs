@@ -37,9 +37,6 @@ pub struct Version {
 
 /// The policies of an organization by name: the live ones or the archived ones. Two queries, however
 /// many there are.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(tx: &Tx, organization: OrganizationId, archived: bool) -> Result<Vec<Stored>, Error> {
     let ended = policies::Column::ArchivedAt;
     let wanted = policies::Entity::find()
@@ -84,9 +81,6 @@ fn lacks(row: &policies::Model) -> Error {
 }
 
 /// Versions of a policy, the newest first: at most `limit`, and older than `before` where that is given.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn versions(tx: &Tx, id: TemplateId, before: Option<u32>, limit: u64) -> Result<Vec<Version>, Error> {
     let rows = policy_versions::Entity::find()
         .filter(policy_versions::Column::PolicyId.eq(id.0))
@@ -161,9 +155,6 @@ pub async fn save(
 }
 
 /// Archives a policy and ends its bindings.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn archive(tx: &Tx, id: TemplateId, now: Timestamp) -> Result<(), Error> {
     bindings::Entity::delete_many().filter(bindings::Column::PolicyId.eq(id.0)).exec(&**tx).await?;
     policies::Entity::update_many()
@@ -194,9 +185,6 @@ async fn insert_version(
 }
 
 /// The bindings of an organization, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn bindings(tx: &Tx, organization: OrganizationId) -> Result<Vec<Binding>, Error> {
     let rows = bindings::Entity::find()
         .filter(bindings::Column::OrganizationId.eq(organization.0))
@@ -205,9 +193,6 @@ pub async fn bindings(tx: &Tx, organization: OrganizationId) -> Result<Vec<Bindi
 }
 
 /// Those of them that were made by an instant.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn bindings_made_by(tx: &Tx, organization: OrganizationId, at: Timestamp) -> Result<Vec<Binding>, Error> {
     let rows = bindings::Entity::find()
         .filter(bindings::Column::OrganizationId.eq(organization.0))
@@ -238,9 +223,6 @@ pub async fn bind(tx: &Tx, organization: OrganizationId, binding: &Binding, now:
 }
 
 /// Switches a binding between enforce and observe.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_mode(tx: &Tx, id: BindingId, mode: Mode) -> Result<(), Error> {
     if let Some(row) = bindings::Entity::find_by_id(id.0).one(&**tx).await? {
         let mut row = row.into_active_model();
@@ -251,18 +233,12 @@ pub async fn set_mode(tx: &Tx, id: BindingId, mode: Mode) -> Result<(), Error> {
 }
 
 /// Detaches a template.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unbind(tx: &Tx, id: BindingId) -> Result<(), Error> {
     bindings::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
 }
 
 /// Ends every binding at these resources.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unbind_all(tx: &Tx, resources: impl IntoIterator<Item = Uuid>) -> Result<(), Error> {
     bindings::Entity::delete_many().filter(bindings::Column::ResourceId.is_in(resources)).exec(&**tx).await?;
     Ok(())
@@ -290,9 +266,6 @@ fn resource(place: &Place) -> Option<Uuid> {
 }
 
 /// The changes of policies that these requests ask for. Those that ask for anything else are left out.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn asked_changes(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,

@@ -39,9 +39,6 @@ fn of_row(row: provider_links::Model) -> Result<Link, Error> {
 }
 
 /// The link of an account.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_subject(tx: &Tx, issuer: &str, subject: &str) -> Result<Option<Link>, Error> {
     let query = provider_links::Entity::find_by_id((issuer.to_owned(), subject.to_owned()));
     query.one(&**tx).await?.map(of_row).transpose()
@@ -62,9 +59,6 @@ pub async fn members_with(
 }
 
 /// The accounts that belong to a login.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_login(tx: &Tx, login: LoginId) -> Result<Vec<Link>, Error> {
     let query = provider_links::Entity::find().filter(provider_links::Column::LoginId.eq(login.0));
     query.order_by_asc(provider_links::Column::Issuer).all(&**tx).await?.into_iter().map(of_row).collect()
@@ -89,9 +83,6 @@ pub async fn link(tx: &Tx, link: &Link) -> Result<(), Error> {
 }
 
 /// Removes the links of a login; tells whether there were any.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unlink(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     let theirs = provider_links::Entity::delete_many().filter(provider_links::Column::LoginId.eq(login.0));
     Ok(theirs.exec(&**tx).await?.rows_affected > 0)
@@ -104,9 +95,6 @@ pub async fn delete(tx: &Tx, link: &Link) -> Result<(), Error> {
 }
 
 /// Notes what the provider said the last time.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn used(tx: &Tx, link: &Link) -> Result<(), Error> {
     use provider_links::Column as C;
     let groups = link.groups.as_ref().map(json::write).transpose()?;
@@ -122,9 +110,6 @@ pub async fn used(tx: &Tx, link: &Link) -> Result<(), Error> {
 }
 
 /// The members of an organization who have linked accounts, with these.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec<(MemberId, Link)>, Error> {
     let people = members::Entity::find().filter(members::Column::OrganizationId.eq(organization.0));
     let logins = people.clone().select_only().column(members::Column::LoginId).into_query();
@@ -140,9 +125,6 @@ pub async fn of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec<(Me
 }
 
 /// The member that a login is in an organization, active or not.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn member(tx: &Tx, organization: OrganizationId, login: LoginId) -> Result<Option<MemberId>, Error> {
     let query = members::Entity::find()
         .filter(members::Column::OrganizationId.eq(organization.0))
@@ -151,27 +133,18 @@ pub async fn member(tx: &Tx, organization: OrganizationId, login: LoginId) -> Re
 }
 
 /// What an organization chose.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn rules(tx: &Tx, organization: OrganizationId) -> Result<SignOnRules, Error> {
     let row = sign_on_rules::Entity::find_by_id(organization.0).one(&**tx).await?;
     row.map_or_else(|| Ok(SignOnRules::default()), |row| json::read(&row.rules))
 }
 
 /// The organizations that chose something, in the order of their ids.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn organizations_with_rules(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
     let query = sign_on_rules::Entity::find().order_by_asc(sign_on_rules::Column::OrganizationId);
     Ok(query.all(&**tx).await?.into_iter().map(|row| OrganizationId(row.organization_id)).collect())
 }
 
 /// Keeps what an organization chose.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_rules(tx: &Tx, organization: OrganizationId, rules: &SignOnRules) -> Result<(), Error> {
     let row = sign_on_rules::ActiveModel { organization_id: Set(organization.0), rules: Set(json::write(rules)?) };
     let replace = OnConflict::column(sign_on_rules::Column::OrganizationId)

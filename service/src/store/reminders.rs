@@ -16,9 +16,6 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// What was told of each of these requests.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn reminded(
     tx: &Tx,
     ids: impl IntoIterator<Item = Uuid>,
@@ -39,9 +36,6 @@ pub async fn reminded(
 }
 
 /// Keeps what was told of a request since it was loaded.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn record(tx: &Tx, before: &Request, after: &Request) -> Result<(), Error> {
     for (reminded, at) in after.reminded.iter().filter(|(reminded, _)| !before.reminded.contains_key(reminded)) {
         let row = request_reminders::ActiveModel {
@@ -57,9 +51,6 @@ pub async fn record(tx: &Tx, before: &Request, after: &Request) -> Result<(), Er
 }
 
 /// Requests of all organizations at which somebody must look, those that wait the longest for it first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
     places(tx, select_due(now, limit)).await
 }
@@ -74,9 +65,6 @@ pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
 
 /// Looks at a request again at an instant: nothing was due of it. Its version stays as it is, since nothing of the
 /// request itself changes.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn postpone(tx: &Tx, id: RequestId, until: Timestamp) -> Result<(), Error> {
     requests::Entity::update_many()
         .col_expr(requests::Column::NextReminderAt, Expr::value(until))

@@ -40,9 +40,6 @@ pub struct Period {
 
 impl Period {
     /// Finds where the period starts in the audit log.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn find(tx: &Tx, organization: OrganizationId, since: Timestamp) -> Result<Self, Error> {
         // Clocks can jump back, so the earliest event isn't always the first. Adding zero keeps PostgreSQL from
         // looking for the minimum from the start of the log.
@@ -130,9 +127,6 @@ impl Reader {
     }
 
     /// The next requests; none at the end.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn next(&mut self, tx: &Tx) -> Result<Vec<Past>, Error> {
         let rows: Vec<Row> = self.batch().into_tuple().all(&**tx).await?;
         if let Some((_, number, .., at, _, _)) = rows.last() {
@@ -250,9 +244,6 @@ pub struct Told {
 type ToldRow = (Uuid, i64, String, Option<String>, String, Uuid, Timestamp);
 
 /// These requests, to be told of.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<BTreeMap<RequestId, Told>, Error> {
     let rows: Vec<ToldRow> = requests::Entity::find()
         .select_only()
@@ -285,9 +276,6 @@ pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<B
 }
 
 /// How long the latest decisions took, of gated requests that were opened in a period.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn pace(tx: &Tx, period: Period) -> Result<Option<Pace>, Error> {
     let mut rows = Vec::new();
     // The index is in order only within one kind.

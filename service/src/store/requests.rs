@@ -113,9 +113,6 @@ pub(super) async fn of_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Res
 const REMINDERS: &str = "\"reminders\":";
 
 /// The requests of these rows, in their order.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn of_rows(tx: &Tx, rows: Vec<requests::Model>, now: Timestamp) -> Result<Vec<Request>, Error> {
     let related = related::of_many(tx, &rows, now).await?;
     complete(tx, rows, related).await
@@ -166,9 +163,6 @@ async fn bypassed_of(tx: &Tx, ids: impl IntoIterator<Item = Uuid>) -> Result<BTr
 }
 
 /// The requests that a break-glass session bypassed, the oldest first, as of now.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_session(
     tx: &Tx,
     organization: OrganizationId,
@@ -228,9 +222,6 @@ fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> 
 }
 
 /// Adds a request with its payload, appends its events, and tells those who must hear of it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -372,9 +363,6 @@ fn verdict_word(review: &Review) -> &'static str {
 }
 
 /// The request with a number, if there is one.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn numbered(tx: &Tx, organization: OrganizationId, number: i64) -> Result<Option<RequestId>, Error> {
     let id: Option<Uuid> = requests::Entity::find()
         .select_only()
@@ -388,9 +376,6 @@ pub async fn numbered(tx: &Tx, organization: OrganizationId, number: i64) -> Res
 }
 
 /// The digest of a request's payload; `None` where there is no such request.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn digest(tx: &Tx, organization: OrganizationId, id: RequestId) -> Result<Option<Digest>, Error> {
     let digest: Option<String> = requests::Entity::find_by_id(id.0)
         .select_only()
@@ -403,18 +388,12 @@ pub async fn digest(tx: &Tx, organization: OrganizationId, id: RequestId) -> Res
 }
 
 /// The payload of a request, if it has one.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn payload(tx: &Tx, id: RequestId) -> Result<Option<Payload>, Error> {
     let row = payloads::Entity::find_by_id(id.0).one(&**tx).await?;
     row.map(|row| json::read(&row.payload)).transpose()
 }
 
 /// The requests that follow this one, the first one first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn resubmissions(
     tx: &Tx,
     organization: OrganizationId,
@@ -431,9 +410,6 @@ pub async fn resubmissions(
 }
 
 /// The media types of the payloads of these requests.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn media_types(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,
@@ -450,17 +426,11 @@ pub async fn media_types(
 }
 
 /// Requests of all organizations whose deadline has come, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
     places(tx, select_due(now, limit)).await
 }
 
 /// Which requests a query finds, each with its organization.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn places(
     tx: &Tx,
     query: Select<requests::Entity>,

@@ -29,9 +29,6 @@ pub async fn insert_project(tx: &Tx, organization: OrganizationId, project: &Pro
 }
 
 /// Changes slug and name of a project.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
     projects::Entity::update_many()
         .col_expr(projects::Column::Slug, Expr::value(project.slug.as_str()))
@@ -43,9 +40,6 @@ pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
 }
 
 /// Sets the other names of a project, an environment or a cluster.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_aliases(tx: &Tx, place: Place, aliases: &[String]) -> Result<(), Error> {
     let value = Expr::value(if aliases.is_empty() { None } else { Some(json::write(&aliases)?) });
     match place {
@@ -67,9 +61,6 @@ pub async fn set_aliases(tx: &Tx, place: Place, aliases: &[String]) -> Result<()
 }
 
 /// Sets the labels of an environment or a cluster.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Error> {
     let value = Expr::value(if labels.is_empty() { None } else { Some(json::write(labels)?) });
     match place {
@@ -105,9 +96,6 @@ impl<T> Former<T> {
 }
 
 /// The projects of an organization that gave up names, the latest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Vec<Former<Project>>, Error> {
     let rows = projects::Entity::find()
         .filter(projects::Column::OrganizationId.eq(organization.0))
@@ -124,9 +112,6 @@ pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Ve
 }
 
 /// The environments of a project that were deleted or gave up names, the latest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<Former<Environment>>, Error> {
     let rows = environments::Entity::find()
         .filter(environments::Column::ProjectId.eq(project.0))
@@ -144,9 +129,6 @@ pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<Form
 }
 
 /// The clusters of an organization that were deleted or gave up names, the latest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Vec<Former<Cluster>>, Error> {
     let rows = clusters::Entity::find()
         .filter(clusters::Column::OrganizationId.eq(organization.0))
@@ -186,9 +168,6 @@ fn labels_of(text: Option<&str>) -> Result<Labels, Error> {
 }
 
 /// Keeps the names that a project gave up, in a row of their own that counts as deleted.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert_former_project(
     tx: &Tx,
     organization: OrganizationId,
@@ -208,9 +187,6 @@ pub async fn insert_former_project(
 }
 
 /// The same for an environment.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert_former_environment(
     tx: &Tx,
     organization: OrganizationId,
@@ -229,9 +205,6 @@ pub async fn insert_former_environment(
 }
 
 /// The same for a cluster.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert_former_cluster(
     tx: &Tx,
     organization: OrganizationId,
@@ -275,9 +248,6 @@ fn environment_row(organization: OrganizationId, environment: &Environment) -> e
 }
 
 /// Changes name and hosting cluster of an environment.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update_environment(
     tx: &Tx,
     id: EnvironmentId,
@@ -294,9 +264,6 @@ pub async fn update_environment(
 }
 
 /// Deletes an environment. Its bindings are not its business.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_environment(tx: &Tx, id: EnvironmentId, now: Timestamp) -> Result<(), Error> {
     environments::Entity::update_many()
         .col_expr(environments::Column::DeletedAt, Expr::value(now))
@@ -329,9 +296,6 @@ fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> clusters::Act
 }
 
 /// Changes slug and name of a cluster, and the environment that it counts as.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
     clusters::Entity::update_many()
         .col_expr(clusters::Column::Slug, Expr::value(cluster.slug.as_str()))
@@ -344,9 +308,6 @@ pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
 }
 
 /// Deletes a cluster. Its bindings are not its business. Gives whether it had an executor, which is removed.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_cluster(tx: &Tx, id: ClusterId, now: Timestamp) -> Result<bool, Error> {
     let executor = executors::delete_of(tx, Place::Cluster(id)).await?;
     clusters::Entity::update_many()

@@ -25,9 +25,6 @@ pub async fn show(tx: &Tx, organization: OrganizationId) -> Result<Retention, Er
 }
 
 /// Changes it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn change(tx: &Tx, organization: OrganizationId, retention: Retention) -> Result<(), Error> {
     let months = i32::try_from(retention.payload_months).map_err(Error::internal)?;
     organizations::Entity::update_many()
@@ -39,9 +36,6 @@ pub async fn change(tx: &Tx, organization: OrganizationId, retention: Retention)
 }
 
 /// Finished requests that were opened before an instant and still have their payloads, each with its number and digest.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn outdated(
     tx: &Tx,
     organization: OrganizationId,
@@ -68,17 +62,11 @@ pub async fn outdated(
 }
 
 /// The payload of a request in JSON, as it is stored.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn text(tx: &Tx, id: RequestId) -> Result<Option<String>, Error> {
     Ok(payloads::Entity::find_by_id(id.0).one(&**tx).await?.map(|row| row.payload))
 }
 
 /// Removes payloads, and what was sent of them. Gives how many there were.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
     let ids = || ids.iter().map(|id| id.0);
     let removed = payloads::Entity::delete_many().filter(payloads::Column::RequestId.is_in(ids()));
@@ -103,9 +91,6 @@ pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestam
 }
 
 /// When the payload of a request was removed, if it was.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn removed(tx: &Tx, id: RequestId) -> Result<Option<PayloadRemoved>, Error> {
     let row = removed_payloads::Entity::find_by_id(id.0).one(&**tx).await?;
     let shown = |row: removed_payloads::Model| {

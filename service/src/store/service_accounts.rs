@@ -26,9 +26,6 @@ pub struct Account {
 }
 
 /// Adds a service account.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(tx: &Tx, organization: OrganizationId, account: &Account) -> Result<(), Error> {
     let row = members::ActiveModel {
         id: Set(account.id.0),
@@ -55,9 +52,6 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, account: &Account) ->
 }
 
 /// Writes what can change of a service account. Its API tokens get its scopes.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update(tx: &Tx, account: &Account) -> Result<(), Error> {
     super::members::update(tx, account.id, &account.name, account.active).await?;
     let scopes = json::write(&account.scopes)?;
@@ -76,9 +70,6 @@ pub async fn update(tx: &Tx, account: &Account) -> Result<(), Error> {
 }
 
 /// The service accounts of an organization, by name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Account>, Error> {
     let rows = of(organization).all(&**tx).await?;
     let found = rows.into_iter().filter_map(|(account, member)| Some((account, member?)));

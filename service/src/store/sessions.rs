@@ -38,9 +38,6 @@ impl From<web_sessions::Model> for Record {
 }
 
 /// Adds a session; false where the id is taken.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(tx: &Tx, record: &Record) -> Result<bool, Error> {
     let row = web_sessions::ActiveModel {
         id: Set(record.key.clone()),
@@ -54,18 +51,12 @@ pub async fn insert(tx: &Tx, record: &Record) -> Result<bool, Error> {
 }
 
 /// The session, unless it has expired.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(tx: &Tx, id: &str, now: Timestamp) -> Result<Option<Record>, Error> {
     let query = web_sessions::Entity::find_by_id(key(id)).filter(web_sessions::Column::ExpiresAt.gt(now));
     Ok(query.one(&**tx).await?.map(Record::from))
 }
 
 /// Changes a session that is still there, but never when it was created.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update(tx: &Tx, record: &Record) -> Result<(), Error> {
     web_sessions::Entity::update_many()
         .col_expr(web_sessions::Column::LoginId, Expr::value(record.login.map(|id| id.0)))
@@ -78,27 +69,18 @@ pub async fn update(tx: &Tx, record: &Record) -> Result<(), Error> {
 }
 
 /// Ends a session.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: &str) -> Result<(), Error> {
     web_sessions::Entity::delete_by_id(key(id)).exec(&**tx).await?;
     Ok(())
 }
 
 /// Removes what has expired; tells how many there were.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_expired(tx: &Tx, now: Timestamp) -> Result<u64, Error> {
     let expired = web_sessions::Entity::delete_many().filter(web_sessions::Column::ExpiresAt.lte(now));
     Ok(expired.exec(&**tx).await?.rows_affected)
 }
 
 /// Ends every session of a login but the one to keep.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_of(tx: &Tx, login: LoginId, keep: Option<&str>) -> Result<(), Error> {
     let mut query = web_sessions::Entity::delete_many().filter(web_sessions::Column::LoginId.eq(login.0));
     if let Some(keep) = keep {
@@ -109,9 +91,6 @@ pub async fn delete_of(tx: &Tx, login: LoginId, keep: Option<&str>) -> Result<()
 }
 
 /// Ends the session of a login that is kept under `key`; tells whether there was one.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_one_of(tx: &Tx, login: LoginId, key: &str) -> Result<bool, Error> {
     let its = web_sessions::Entity::delete_many()
         .filter(web_sessions::Column::Id.eq(key))
@@ -120,9 +99,6 @@ pub async fn delete_one_of(tx: &Tx, login: LoginId, key: &str) -> Result<bool, E
 }
 
 /// The live sessions of a login, the newest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<Vec<Record>, Error> {
     let query = web_sessions::Entity::find()
         .filter(web_sessions::Column::LoginId.eq(login.0))

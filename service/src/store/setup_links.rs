@@ -8,9 +8,6 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, Condition, EntityTrait, PaginatorTr
 use uuid::Uuid;
 
 /// Puts a new link in the place of all older ones.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn replace(tx: &Tx, hash: &str, now: Timestamp, expires_at: Timestamp) -> Result<(), Error> {
     setup_links::Entity::delete_many().filter(setup_links::Column::UsedAt.is_null()).exec(&**tx).await?;
     let row = setup_links::ActiveModel {
@@ -25,17 +22,11 @@ pub async fn replace(tx: &Tx, hash: &str, now: Timestamp, expires_at: Timestamp)
 }
 
 /// Whether the link can be used now.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn is_open(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
     Ok(setup_links::Entity::find().filter(open(hash, now)).count(&**tx).await? == 1)
 }
 
 /// Uses the link up; tells whether it could be used.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
     let result = setup_links::Entity::update_many()
         .col_expr(setup_links::Column::UsedAt, Expr::value(now))

@@ -56,9 +56,6 @@ pub fn select_older(
 
 /// The newest request for the same that was claimed since this one was approved, and did not fail, by id and number.
 /// Asks nothing for a request that this cannot put out of date.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn ran_since(
     tx: &Tx,
     organization: OrganizationId,

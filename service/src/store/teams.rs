@@ -21,9 +21,6 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, team: &Team) -> Resul
 }
 
 /// Renames a team.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn rename(tx: &Tx, id: TeamId, name: &str) -> Result<(), Error> {
     teams::Entity::update_many()
         .col_expr(teams::Column::Name, Expr::value(name))
@@ -34,9 +31,6 @@ pub async fn rename(tx: &Tx, id: TeamId, name: &str) -> Result<(), Error> {
 }
 
 /// Deletes a team; its members stay.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: TeamId) -> Result<(), Error> {
     teams::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
@@ -59,9 +53,6 @@ pub async fn insert_role(tx: &Tx, organization: OrganizationId, role: &OrgRole) 
 }
 
 /// Changes the name and the permissions of an org role.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update_role(tx: &Tx, role: &OrgRole) -> Result<(), Error> {
     org_roles::Entity::update_many()
         .col_expr(org_roles::Column::Name, Expr::value(role.name.as_str()))
@@ -73,9 +64,6 @@ pub async fn update_role(tx: &Tx, role: &OrgRole) -> Result<(), Error> {
 }
 
 /// Deletes an org role.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete_role(tx: &Tx, id: OrgRoleId) -> Result<(), Error> {
     org_roles::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())

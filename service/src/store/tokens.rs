@@ -127,9 +127,6 @@ pub async fn insert(tx: &Tx, token: &Token) -> Result<(), Error> {
 }
 
 /// The tokens of an organization, the newest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Token>, Error> {
     let query = tokens::Entity::find()
         .filter(tokens::Column::OrganizationId.eq(organization.0))
@@ -151,9 +148,6 @@ pub(super) async fn read_unrevoked(tx: &Tx, organization: OrganizationId) -> Res
 }
 
 /// The tokens of a member that can be used now, the newest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn usable_of(
     tx: &Tx,
     organization: OrganizationId,
@@ -169,9 +163,6 @@ pub async fn usable_of(
 }
 
 /// The names of tokens.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn names(
     tx: &Tx,
     organization: OrganizationId,
@@ -190,9 +181,6 @@ pub async fn names(
 }
 
 /// When a token was last used, to the minute; `None` where it never was.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn last_used(tx: &Tx, id: TokenId) -> Result<Option<Timestamp>, Error> {
     let token = tokens::Entity::find_by_id(id.0).one(&**tx).await?;
     Ok(token.and_then(|token| token.last_used_at))
@@ -208,9 +196,6 @@ pub async fn lock(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<
 }
 
 /// The token with a secret of this hash, with one before the last rotation that is still taken, or with one that a job has.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<Opened>, Error> {
     use tokens::Column as C;
     static CURRENT: Prepared =
@@ -248,18 +233,12 @@ fn of_active() -> Select<tokens::Entity> {
 }
 
 /// The tokens of all organizations that jobs get for their ID tokens, with the names of the service accounts.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_pipelines(tx: &Tx) -> Result<Vec<(Token, String)>, Error> {
     let query = of_active().filter(tokens::Column::Pipeline.is_not_null()).filter(tokens::Column::RevokedAt.is_null());
     tx.query_all(&query.into_query()).await?.iter().map(with_owner).collect()
 }
 
 /// Writes the secrets of a token, since when the previous one is used, and its expiry.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn rotated(tx: &Tx, token: &Token) -> Result<(), Error> {
     let (hash, until) = token.previous.clone().unzip();
     let row = tokens::ActiveModel {
@@ -277,9 +256,6 @@ pub async fn rotated(tx: &Tx, token: &Token) -> Result<(), Error> {
 }
 
 /// Ends a token.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn revoke(tx: &Tx, id: TokenId, now: Timestamp) -> Result<(), Error> {
     tokens::Entity::update_many()
         .col_expr(tokens::Column::RevokedAt, Expr::value(now))
@@ -290,9 +266,6 @@ pub async fn revoke(tx: &Tx, id: TokenId, now: Timestamp) -> Result<(), Error> {
 }
 
 /// Notes a use, unless one was noted less than `pause` ago; also that it was by the `previous` secret.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn used(tx: &Tx, id: TokenId, previous: bool, now: Timestamp, pause: TimeDelta) -> Result<(), Error> {
     use tokens::Column as C;
     let noted = if previous { vec![C::LastUsedAt, C::PreviousUsedAt] } else { vec![C::LastUsedAt] };

@@ -37,9 +37,6 @@ pub struct Webhook {
 
 impl Webhook {
     /// The chat program that reads what is sent.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub fn program(&self) -> Result<Chat, Error> {
         self.url.parse().map(|url: Endpoint| self.chat.at(&url)).map_err(Error::internal)
     }
@@ -112,18 +109,12 @@ pub async fn update(tx: &Tx, webhook: &Webhook) -> Result<(), Error> {
 }
 
 /// Removes a webhook with all that was on its way to it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: WebhookId) -> Result<(), Error> {
     webhooks::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
 }
 
 /// The webhooks of an organization, by name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Webhook>, Error> {
     let query = webhooks::Entity::find().filter(C::OrganizationId.eq(organization.0)).order_by_asc(C::Name);
     query.all(&**tx).await?.into_iter().map(of_row).collect()
@@ -149,9 +140,6 @@ pub async fn lock(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Resul
 
 /// One webhook of any organization, to send to; `None` where it is paused or gone. `alone`: locked, so that one process sends
 /// and the others pass over it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn ready(tx: &Tx, id: WebhookId, now: Timestamp, alone: bool) -> Result<Option<Webhook>, Error> {
     let ready = Condition::any().add(C::PausedUntil.is_null()).add(C::PausedUntil.lte(now));
     let mut query = webhooks::Entity::find_by_id(id.0).filter(ready);
@@ -162,18 +150,12 @@ pub async fn ready(tx: &Tx, id: WebhookId, now: Timestamp, alone: bool) -> Resul
 }
 
 /// Locks a webhook for [`pause`], before any of its deliveries: who changes it does so, too. Gives until when it is paused.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn hold(tx: &Tx, id: WebhookId) -> Result<Option<Timestamp>, Error> {
     let row = webhooks::Entity::find_by_id(id.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
     Ok(row.and_then(|row| row.paused_until))
 }
 
 /// Sends nothing to a webhook until an instant, or ends its pause.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn pause(tx: &Tx, id: WebhookId, until: Option<Timestamp>) -> Result<(), Error> {
     webhooks::Entity::update_many()
         .col_expr(C::PausedUntil, Expr::value(until))
@@ -200,9 +182,6 @@ pub(super) async fn read_wanting(
 }
 
 /// How many deliveries of each webhook are in a state.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn count(
     tx: &Tx,
     organization: OrganizationId,

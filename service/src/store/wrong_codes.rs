@@ -21,9 +21,6 @@ pub struct WrongCodes {
 }
 
 /// Those of a login that haven't expired.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<WrongCodes, Error> {
     let query = account_links::Entity::find()
         .filter(C::LoginId.eq(login.0))
@@ -34,9 +31,6 @@ pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<WrongCo
 }
 
 /// Adds one that counts until an instant, with the address that is mailed about it, if one is.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(
     tx: &Tx,
     login: LoginId,

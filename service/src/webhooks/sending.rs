@@ -70,9 +70,6 @@ impl DueDelivery {
 }
 
 /// Takes what is due: of each webhook a few, but none of these. Gives nothing where nothing is due.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take(system: &System, but: &[WebhookId]) -> Result<Vec<DueDelivery>, Error> {
     take_up_to(system, but, usize::MAX).await
 }
@@ -216,9 +213,6 @@ pub struct Attempt {
 
 /// Settles what came of an attempt: delivered, to be tried again, or given up. A receiver that asks for it is left alone;
 /// one that wants no more, or that took nothing for long, is disabled.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(system: &System, due_delivery: &DueDelivery, attempt: &Attempt) -> Result<(), Error> {
     let now = system.now();
     let next = attempt.outcome.next(due_delivery.counted, now, rand::random());

@@ -28,9 +28,6 @@ pub(super) enum SecondStep {
 
 impl SecondStep {
     /// The step that is before this request's reader, if there is one.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub(super) async fn load() -> Result<Option<Self>, Refused> {
         let visit = visit()?;
         if matches!(visit.caller().await, Err(Error::SecondFactorMissing)) {

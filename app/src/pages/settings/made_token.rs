@@ -19,9 +19,6 @@ pub(super) struct MadeToken {
 impl MadeToken {
     /// The one that the last post made, if it made one. For a service account, the example names the person who starts
     /// the job by their email address.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub(super) async fn load(viewer: &Viewer, started_by: Option<&str>) -> Result<Option<Self>, Refused> {
         let Some(secret) = form::secret() else { return Ok(None) };
         let system = system()?;

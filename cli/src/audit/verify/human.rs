@@ -9,9 +9,6 @@ use std::io::{self, Write};
 const UNSIGNED: &str = t!(audit.name_not_signed);
 
 /// Prints what was verified, or the first fault, and with which keys.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn print(verification: &Verification, out: &mut dyn Write) -> io::Result<()> {
     if let Some(intact) = &verification.verified {
         summary(intact, &verification.organization_name, out)?;

@@ -10,9 +10,6 @@ use governance::policy_file::{CurrentVersion, Plan, Planned, Verb};
 use std::io::{self, Write};
 
 /// Prints every change, and last how many there are.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn tell(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
     if plan.changes.is_empty() {
         return writeln!(out, "{}", t!(policies.no_changes, GREEN));
@@ -25,9 +22,6 @@ pub fn tell(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Prints what would be wrong with the policies that change.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn warn(plan: &Plan, err: &mut dyn Write) -> io::Result<()> {
     for PolicyWarning { policy, says, .. } in &plan.warnings {
         writeln!(err, "{YELLOW}{}{YELLOW:#}: {BOLD}{policy}{BOLD:#}: {says}", t!(common.warning))?;

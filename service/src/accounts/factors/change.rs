@@ -59,9 +59,6 @@ pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
 
 /// Removes all second factors of a login that its address's owner takes over from someone else: they'd be asked for what they
 /// don't have.
-///
-/// # Errors
-/// Only internal ones.
 pub(in crate::accounts) async fn remove_of_earlier_holder(
     tx: &Tx,
     system: &System,

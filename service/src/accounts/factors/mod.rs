@@ -108,9 +108,6 @@ fn check(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), 
 }
 
 /// The second factors of a login.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
     let tx = system.store.read().await?;
     let own = |stored: factors::Stored| OwnFactor {
@@ -133,9 +130,6 @@ pub fn has_passkeys(system: &System) -> bool {
 }
 
 /// Whether a login has any.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
     factors::any(&system.store.read().await?, login).await
 }
@@ -151,9 +145,6 @@ pub async fn admit(system: &System, caller: &Caller, login: LoginId) -> Result<b
 }
 
 /// The organizations that a login can open without a second factor, by name.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn open_without(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     let tx = system.store.read().await?;
     let mut open = members::memberships(&tx, login).await?;

@@ -27,9 +27,6 @@ pub(super) async fn check(tx: &Tx, system: &System, login: LoginId) -> Result<()
 }
 
 /// Notes that a code was wrong, and mails the login's holder, once a day. Ends the transaction.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn note(tx: Tx, system: &System, login: LoginId) -> Result<(), Error> {
     let now = system.now();
     let mut mail_to = None;

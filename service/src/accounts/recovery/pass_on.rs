@@ -58,9 +58,6 @@ pub async fn link_by_administrator(system: &System, email: &str) -> Result<Passw
 }
 
 /// Whether a member who made a link for a login could still make it.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn stands(tx: &Tx, system: &System, by: MemberId, login: &Login) -> Result<bool, Error> {
     let members = logins::members(tx, login.id).await?;
     let [(organization, member, _)] = members[..] else { return Ok(false) };

@@ -57,9 +57,6 @@ pub(in crate::accounts) async fn mailed_link(
 
 /// The provider with which someone logs in who has no password. A first one by email would lead around the provider, and so would
 /// a passkey alone.
-///
-/// # Errors
-/// Only internal ones.
 pub(in crate::accounts) async fn provider_of(tx: &Tx, system: &System, login: &Login) -> Result<Option<String>, Error> {
     if login.has_password() {
         return Ok(None);

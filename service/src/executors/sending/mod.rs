@@ -57,9 +57,6 @@ impl Handout {
 }
 
 /// What is due, the oldest first. Each is to be stepped on its own.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn due(system: &System) -> Result<Vec<Due>, Error> {
     due_except(system, &[]).await
 }
@@ -119,9 +116,6 @@ async fn hand_over(system: &System, due: Due) -> Result<Option<Handout>, Error> 
 }
 
 /// Settles what came of an attempt: acknowledged, to be handed over again, or refused for good.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(system: &System, handout: &Handout, attempt: &Attempt) -> Result<(), Error> {
     let now = system.now();
     let tx = system.store.write().await?;

@@ -56,9 +56,6 @@ pub async fn newest_signed_by(
 }
 
 /// Whether anything was ever signed, in any organization.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any_signed(tx: &Tx) -> Result<bool, Error> {
     let one: Option<i64> =
         table::Entity::find().select_only().column(C::Sequence).limit(1).into_tuple().one(&**tx).await?;
@@ -66,9 +63,6 @@ pub async fn any_signed(tx: &Tx) -> Result<bool, Error> {
 }
 
 /// Signs a place of a log that was verified. What the same key signed before stays as it was.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn sign(tx: &Tx, chain: &Chain, key: &SigningKey, now: Timestamp) -> Result<Checkpoint, Error> {
     let (organization, sequence) = (chain.organization(), chain.sequence());
     let id = (organization.0, i64::try_from(sequence).map_err(Error::internal)?, key.public().id().to_string());

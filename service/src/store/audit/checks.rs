@@ -41,9 +41,6 @@ impl Default for Check {
 }
 
 /// What is known of an organization's log; nothing where it was never looked at, or where that cannot be read.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn load_check(tx: &Tx, organization: OrganizationId) -> Result<Check, Error> {
     let row = table::Entity::find_by_id(organization.0).one(&**tx).await?;
     Ok(row.and_then(read).unwrap_or_default())
@@ -65,9 +62,6 @@ fn read(row: table::Model) -> Option<Check> {
 }
 
 /// Keeps what is known.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn save_check(tx: &Tx, organization: OrganizationId, check: &Check) -> Result<(), Error> {
     let number = |sequence: u64| i64::try_from(sequence).map_err(Error::internal);
     let row = table::ActiveModel {

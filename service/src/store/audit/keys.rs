@@ -26,9 +26,6 @@ impl Place {
 }
 
 /// Every key that signs or signed. What cannot be read is none, so that what it signed shows as signed by a stranger.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn known_keys(tx: &Tx) -> Result<Keys, Error> {
     let rows = audit_keys::Entity::find().all(&**tx).await?;
     Ok(rows.iter().filter_map(|row| row.public_key.parse::<PublicKey>().ok()).collect())

@@ -10,9 +10,6 @@ use governance::ids::OrganizationId;
 /// Sets the salts and hashes of new rows of an organization, which follow each other and the newest event. The
 /// organization's counter is locked by this transaction, so nobody else appends in between. `newest` is the hash of the newest
 /// event, if it's known already.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn link_new(
     tx: &Tx,
     organization: OrganizationId,

@@ -14,9 +14,6 @@ use sea_orm::{
 };
 
 /// The events after a sequence, at most `limit`. After one that cannot be read there are no more.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn rows_after(
     tx: &Tx,
     organization: OrganizationId,
@@ -52,9 +49,6 @@ fn read(found: &QueryResult, next: u64) -> Result<Row, Fault> {
 }
 
 /// The hash that is stored with an event; `None` where there is no such event, or no hash.
-///
-/// # Errors
-/// The database cannot be read.
 pub async fn hash_of(tx: &Tx, organization: OrganizationId, sequence: i64) -> Result<Option<Hash>, Error> {
     let hash: Option<String> = events::Entity::find()
         .select_only()

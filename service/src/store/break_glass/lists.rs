@@ -13,9 +13,6 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Sessions of all organizations whose time has come and whose end is not written down.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, BreakGlassSessionId)>, Error> {
     let query = rows::Entity::find().filter(C::EndedAt.is_null()).filter(C::EndsAt.lte(now));
     let query = query.order_by_asc(C::EndsAt).limit(limit).select_only().columns([C::OrganizationId, C::Id]);
@@ -24,9 +21,6 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(Organizatio
 }
 
 /// The organizations with sessions that are over, not reviewed, and not told to be overdue.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn debtors(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
     let query = rows::Entity::find().filter(owes()).select_only().column(C::OrganizationId).distinct();
     let ids: Vec<Uuid> = query.into_tuple().all(&**tx).await?;
@@ -35,9 +29,6 @@ pub async fn debtors(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
 
 /// Those of one organization of whose reviews there may be something to tell: that they are overdue, or due
 /// soon where nobody was reminded yet. What is due first comes first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn untold(
     tx: &Tx,
     organization: OrganizationId,
@@ -58,9 +49,6 @@ fn owes() -> Condition {
 }
 
 /// The requests that a session bypassed, the oldest first; only those that are approved still if wanted.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn bypassed(
     tx: &Tx,
     organization: OrganizationId,
@@ -84,9 +72,6 @@ pub async fn bypassed(
 }
 
 /// How many requests each of these sessions bypassed.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn how_many(
     tx: &Tx,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,

@@ -12,9 +12,6 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Se
 use uuid::Uuid;
 
 /// A follow-up with the session whose review asked for it, if there is one.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_follow_up(
     tx: &Tx,
     organization: OrganizationId,
@@ -76,9 +73,6 @@ pub async fn review(
 }
 
 /// Writes down that a follow-up is done, and appends its events.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn follow_up_done(
     tx: &Tx,
     organization: OrganizationId,
@@ -95,9 +89,6 @@ pub async fn follow_up_done(
 }
 
 /// Follow-ups of all organizations that are due on a day at the latest, not done, and not told to be overdue.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn open_until(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<(OrganizationId, FollowUpId)>, Error> {
     use follow_ups::Column;
     let query = follow_ups::Entity::find().filter(Column::DoneAt.is_null()).filter(Column::OverdueAt.is_null());
@@ -109,9 +100,6 @@ pub async fn open_until(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<(Orga
 
 /// Writes down that a follow-up was told to be overdue, and appends its events. `false` where that, or that it
 /// is done, is written already: nothing is told then.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn follow_up_overdue(
     tx: &Tx,
     organization: OrganizationId,
@@ -134,9 +122,6 @@ pub async fn follow_up_overdue(
 }
 
 /// Writes down that a review was reminded of or told to be overdue, and appends its events.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn told(
     tx: &Tx,
     organization: OrganizationId,

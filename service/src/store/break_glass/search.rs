@@ -64,9 +64,6 @@ impl Criteria {
 pub type Position = (Timestamp, BreakGlassSessionId);
 
 /// Sessions that fit, the newest first (but see [`Which`]), after a position.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
@@ -116,9 +113,6 @@ pub fn select(
 }
 
 /// How many sessions of an organization such a list holds in all.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn count(tx: &Tx, organization: OrganizationId, which: Which) -> Result<u64, Error> {
     Ok(those(organization, which).count(&**tx).await?)
 }
@@ -144,9 +138,6 @@ fn those(organization: OrganizationId, which: Which) -> Select<rows::Entity> {
 
 /// What each of these sessions skipped, as the events tell it. An event that cannot be read is left out: verifying the log
 /// says that it is there.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn skipped(
     tx: &Tx,
     organization: OrganizationId,

@@ -10,9 +10,6 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 
 /// The sessions whose end is not written down yet, by id.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Session>, Error> {
     let rows = of(organization).filter(C::EndedAt.is_null()).order_by_asc(C::Id).all(&**tx).await?;
     rows.iter().map(session).collect()
@@ -28,9 +25,6 @@ pub async fn read(tx: &Tx, organization: OrganizationId, id: BreakGlassSessionId
 }
 
 /// The session that a request asked for, if it became one.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_request(
     tx: &Tx,
     organization: OrganizationId,
@@ -41,9 +35,6 @@ pub async fn by_request(
 }
 
 /// What a member's sessions say about the next one within these limits; `month` is where this month starts.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn past(
     tx: &Tx,
     organization: OrganizationId,

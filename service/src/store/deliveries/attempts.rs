@@ -13,18 +13,12 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// The attempts at a delivery, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn attempts(tx: &Tx, id: DeliveryId) -> Result<Vec<AttemptView>, Error> {
     let query = delivery_attempts::Entity::find().filter(A::DeliveryId.eq(id.0)).order_by_asc(A::Number);
     Ok(query.all(&**tx).await?.into_iter().map(attempt).collect())
 }
 
 /// The last attempt at each of some deliveries.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn last_attempts(
     tx: &Tx,
     ids: impl IntoIterator<Item = DeliveryId>,
@@ -43,9 +37,6 @@ pub async fn last_attempts(
 
 /// For each of some webhooks the newest delivery that was tried, with its last attempt. However long the history,
 /// an index leads to it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn last_tried(
     tx: &Tx,
     webhooks: impl IntoIterator<Item = WebhookId>,

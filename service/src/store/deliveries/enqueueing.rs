@@ -28,9 +28,6 @@ fn waiting(organization: OrganizationId, webhook: WebhookId, event: Option<Event
 }
 
 /// Puts events on their way to each enabled webhook that wants them.
-///
-/// # Errors
-/// Only internal ones.
 pub(in crate::store) async fn enqueue(
     tx: &Tx,
     organization: OrganizationId,
@@ -51,9 +48,6 @@ pub(in crate::store) async fn enqueue(
 }
 
 /// Puts a test with this body on its way.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn enqueue_test(
     tx: &Tx,
     organization: OrganizationId,

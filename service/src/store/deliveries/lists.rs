@@ -8,9 +8,6 @@ use messages::webhooks::DeliveryState;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
 /// Deliveries, the newest first, from before one of them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn list(
     tx: &Tx,
     organization: OrganizationId,

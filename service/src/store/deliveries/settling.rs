@@ -21,9 +21,6 @@ pub enum AfterAttempt {
 
 /// Writes what came of the `number`th attempt. Gives whether it still counted: another attempt may have begun
 /// meanwhile, or the webhook may be gone.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(
     tx: &Tx,
     id: DeliveryId,
@@ -70,9 +67,6 @@ fn signed(number: u32) -> Result<i32, Error> {
 }
 
 /// Cancels what waits for a webhook.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn cancel(tx: &Tx, webhook: WebhookId) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(DeliveryState::Cancelled.key()))
@@ -86,9 +80,6 @@ pub async fn cancel(tx: &Tx, webhook: WebhookId) -> Result<(), Error> {
 
 /// Lets deliveries of a webhook that were given up or cancelled wait again: one, or all that were given up.
 /// Gives how many.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn retry(tx: &Tx, webhook: WebhookId, one: Option<DeliveryId>, now: Timestamp) -> Result<u64, Error> {
     let ended = match one {
         Some(id) => C::Id.eq(id.0).and(C::State.ne(DeliveryState::Waiting.key())),
@@ -106,9 +97,6 @@ pub async fn retry(tx: &Tx, webhook: WebhookId, one: Option<DeliveryId>, now: Ti
 }
 
 /// How many of the newest deliveries of a webhook that ended were given up, before one that arrived; `limit` at most.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn dead_in_a_row(tx: &Tx, webhook: WebhookId, limit: u64) -> Result<u64, Error> {
     let ended: Vec<String> = rows::Entity::find()
         .select_only()
@@ -125,9 +113,6 @@ pub async fn dead_in_a_row(tx: &Tx, webhook: WebhookId, limit: u64) -> Result<u6
 }
 
 /// Deletes up to `limit` deliveries from before an instant that no longer wait, and returns how many.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn forget(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
     let done = [DeliveryState::Delivered, DeliveryState::Cancelled, DeliveryState::Dead].map(DeliveryState::key);
     let ids: Vec<Uuid> = rows::Entity::find()

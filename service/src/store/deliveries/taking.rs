@@ -12,9 +12,6 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
 /// The webhooks, of all organizations, for which something is due, but for these and those that are paused.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, but: &[WebhookId]) -> Result<Vec<WebhookId>, Error> {
     let paused = Query::select()
         .column(hooks::Column::Id)
@@ -37,9 +34,6 @@ pub async fn due(tx: &Tx, now: Timestamp, but: &[WebhookId]) -> Result<Vec<Webho
 
 /// Deliveries of a webhook that are due: those that are due for the longest first, or where they keep their order, the
 /// oldest.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due_of(
     tx: &Tx,
     webhook: WebhookId,
@@ -60,9 +54,6 @@ pub async fn due_of(
 
 /// Takes a delivery that is due, until an instant. What another process took, or is about to take at this moment,
 /// is left to it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp) -> Result<Option<Delivery>, Error> {
     let found = rows::Entity::find_by_id(id.0)
         .filter(C::State.eq(DeliveryState::Waiting.key()))
@@ -81,9 +72,6 @@ pub async fn take(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp) -> 
 }
 
 /// Lets a delivery that is due wait until an instant, without an attempt.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn postpone(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::NextAt, Expr::value(until))
@@ -96,9 +84,6 @@ pub async fn postpone(tx: &Tx, id: DeliveryId, now: Timestamp, until: Timestamp)
 }
 
 /// Keeps what is sent, for the attempts to come.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn keep_body(tx: &Tx, id: DeliveryId, body: &str) -> Result<(), Error> {
     rows::Entity::update_many().col_expr(C::Body, Expr::value(body)).filter(C::Id.eq(id.0)).exec(&**tx).await?;
     Ok(())

@@ -16,9 +16,6 @@ use uuid::Uuid;
 /// Brings the execution of a request in line with an outcome: approved, it is put on its way where an executor is
 /// in charge; with its result, it ends; no longer approved, it is withdrawn. Gives what
 /// [`Attached::execution`](crate::store::Attached) is afterwards.
-///
-/// # Errors
-/// Only internal ones.
 pub(in crate::store) async fn follow(
     tx: &Tx,
     organization: OrganizationId,
@@ -111,9 +108,6 @@ async fn end(
 }
 
 /// Takes a request out of its executor's hands, where it is not claimed: callers may do so again.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn withdraw(tx: &Tx, request: RequestId) -> Result<(), Error> {
     let query = rows::Entity::delete_many().filter(C::RequestId.eq(request.0)).filter(C::ClaimId.is_null());
     query.exec(&**tx).await?;
@@ -121,9 +115,6 @@ pub async fn withdraw(tx: &Tx, request: RequestId) -> Result<(), Error> {
 }
 
 /// The same for all that an executor was not given yet, since it is removed.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn withdraw_all(tx: &Tx, executor: ExecutorId) -> Result<(), Error> {
     let query = rows::Entity::delete_many().filter(C::ExecutorId.eq(executor.0)).filter(C::ClaimId.is_null());
     query.exec(&**tx).await?;
@@ -131,9 +122,6 @@ pub async fn withdraw_all(tx: &Tx, executor: ExecutorId) -> Result<(), Error> {
 }
 
 /// The same for what an executor was not given yet and does not carry out any more, as it is now.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn withdraw_given_up(tx: &Tx, charge: &Charge) -> Result<(), Error> {
     let query = rows::Entity::find().filter(C::ExecutorId.eq(charge.id.0)).filter(C::ClaimId.is_null());
     let unclaimed = query.all(&**tx).await?.into_iter().map(|row| row.request_id);

@@ -11,41 +11,26 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, Query
 use std::collections::BTreeMap;
 
 /// The execution of a request, if it is in an executor's hands.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_request(tx: &Tx, request: RequestId) -> Result<Option<Execution>, Error> {
     rows::Entity::find().filter(C::RequestId.eq(request.0)).one(&**tx).await?.map(of_row).transpose()
 }
 
 /// The same for a request that was loaded: most have none, and nothing is read for them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn attached(tx: &Tx, request: RequestId, attached: &Attached) -> Result<Option<Execution>, Error> {
     if attached.execution { of_request(tx, request).await } else { Ok(None) }
 }
 
 /// The execution whose callback has this secret, by what is kept of it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_callback(tx: &Tx, hash: &str) -> Result<Option<Execution>, Error> {
     rows::Entity::find().filter(C::CallbackHash.eq(hash)).one(&**tx).await?.map(of_row).transpose()
 }
 
 /// An execution as it is now, locked for a change. It may be gone.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn lock(tx: &Tx, id: ExecutionId) -> Result<Option<Execution>, Error> {
     rows::Entity::find_by_id(id.0).lock_exclusive().one(&**tx).await?.map(of_row).transpose()
 }
 
 /// Writes an execution that was locked.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn update(tx: &Tx, execution: &Execution) -> Result<(), Error> {
     to_row(execution)?.into_active_model().reset_all().update(&**tx).await?;
     Ok(())
@@ -63,9 +48,6 @@ pub struct Named {
 }
 
 /// The newest executions of an executor, the newest first, each with its request.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_executor(tx: &Tx, id: ExecutorId, limit: u64) -> Result<Vec<(Named, Execution)>, Error> {
     let query = rows::Entity::find().filter(C::ExecutorId.eq(id.0)).order_by_desc(C::Id).limit(limit);
     let found = query.all(&**tx).await?;

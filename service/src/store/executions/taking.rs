@@ -22,9 +22,6 @@ pub struct Due {
 }
 
 /// What is due, of all organizations, the oldest first, except for the executors in `busy`.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Result<Vec<Due>, Error> {
     let found: Vec<(Uuid, Uuid, Uuid, String, Option<Uuid>)> = rows::Entity::find()
         .select_only()
@@ -47,9 +44,6 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Re
 ///
 /// It waits for whoever holds the row, since they may only look at it: were it skipped, nobody would take it in this
 /// round.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn take(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) -> Result<Option<Execution>, Error> {
     let found = rows::Entity::find_by_id(id.0)
         .filter(C::State.eq(ExecutionState::Sent.word()))
@@ -67,9 +61,6 @@ pub async fn take(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) ->
 }
 
 /// Puts off what was found due, and has not ended, until an instant. Where it came on meanwhile, nothing changes.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn postpone(tx: &Tx, due: Due, now: Timestamp, until: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::NextAt, Expr::value(until))

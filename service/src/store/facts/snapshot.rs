@@ -66,9 +66,6 @@ pub(in crate::store) fn opt_outs(rows: impl Iterator<Item = (Uuid, String)>) -> 
 }
 
 /// Reads the facts anew.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn read(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
     let roster = reading::roster(tx, organization).await?;
     let by_name: BTreeSet<_> = roster.members().map(|member| (sort_key(&member.name), member.id)).collect();

@@ -29,9 +29,6 @@ pub struct Piece {
 }
 
 /// The next piece of each log that is not counted to its end, with so many events at most. Backfills come first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
     let counted: Vec<progress::Model> = progress::Entity::find().all(&**tx).await?;
     let counted: BTreeMap<Uuid, (i64, i64)> =
@@ -52,18 +49,12 @@ pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
 }
 
 /// How many events of an organization are counted, with all their rows.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn counted(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let row = progress::Entity::find_by_id(organization.0).one(&**tx).await?;
     Ok(row.map_or(0, |row| row.listed))
 }
 
 /// The requests whose wait ended for the first time within a piece.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Error> {
     use events::{Column as C, Entity};
     let kinds = |kinds: &[EventKind]| kinds.iter().map(|kind| kind.key()).collect::<Vec<_>>();
@@ -108,9 +99,6 @@ pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Err
 }
 
 /// Counts what ended within a piece, each on its day, unless another process was faster. Gives whether it did.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn count(
     tx: &Tx,
     piece: Piece,

@@ -30,9 +30,6 @@ use uuid::Uuid;
 pub type Stored = Vec<(NaiveDate, String)>;
 
 /// What was counted of each day.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn days(tx: &Tx, organization: OrganizationId, span: Span) -> Result<Stored, Error> {
     use insight_days::{Column as C, Entity};
     let query = Entity::find().select_only().columns([C::Day, C::Counts]);
@@ -41,17 +38,11 @@ pub async fn days(tx: &Tx, organization: OrganizationId, span: Span) -> Result<S
 }
 
 /// Reads what [`days`] gave.
-///
-/// # Errors
-/// Only internal ones.
 pub fn read(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Counts)>, Error> {
     stored.iter().map(|(day, counts)| Ok((*day, json::read(counts)?))).collect()
 }
 
 /// Reads of what [`days`] gave only how long all requests of each day waited. A page that everyone opens needs no more.
-///
-/// # Errors
-/// Only internal ones.
 pub fn read_waits(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Waits)>, Error> {
     /// This part of [`Counts`].
     #[derive(Default, Deserialize)]
@@ -123,9 +114,6 @@ impl FromStr for Place {
 }
 
 /// The requests behind a figure, after a place.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn requests(
     tx: &Tx,
     organization: OrganizationId,
@@ -165,9 +153,6 @@ pub fn select_requests(
 }
 
 /// When break-glass sessions that started in a span of time began, and when they end or ended.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn sessions(
     tx: &Tx,
     organization: OrganizationId,
@@ -188,9 +173,6 @@ pub async fn sessions(
 }
 
 /// The break-glass sessions that started since an instant, and when each did.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn sessions_since(
     tx: &Tx,
     organization: OrganizationId,
@@ -204,9 +186,6 @@ pub async fn sessions_since(
 }
 
 /// How many reviews of break-glass sessions are overdue.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn overdue_reviews(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<u64, Error> {
     use break_glass_sessions::{Column as C, Entity};
     let query = Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::ReviewedAt.is_null());
@@ -214,9 +193,6 @@ pub async fn overdue_reviews(tx: &Tx, organization: OrganizationId, now: Timesta
 }
 
 /// The policies of an organization that never applied to a request, archived ones left out.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn never_applied(tx: &Tx, organization: OrganizationId) -> Result<Vec<TemplateId>, Error> {
     let ids: Vec<Uuid> = select_never_applied(organization).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(TemplateId).collect())
@@ -235,9 +211,6 @@ pub fn select_never_applied(organization: OrganizationId) -> Select<policies::En
 }
 
 /// The names of policies, archived ones too.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn policy_names(
     tx: &Tx,
     organization: OrganizationId,
@@ -251,9 +224,6 @@ pub async fn policy_names(
 }
 
 /// The slugs of projects, deleted ones too.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn project_names(
     tx: &Tx,
     organization: OrganizationId,

@@ -33,9 +33,6 @@ pub struct Seen {
 }
 
 /// Events that fit, the newest first, from behind a place in the order of the criteria.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
@@ -49,9 +46,6 @@ pub async fn find(
 }
 
 /// Events that fit among those behind the sequence `after` up to `through`, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn within(
     tx: &Tx,
     organization: OrganizationId,
@@ -65,9 +59,6 @@ pub async fn within(
 }
 
 /// The whole timeline of a request, in the order in which it happened.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_request(
     tx: &Tx,
     organization: OrganizationId,
@@ -82,9 +73,6 @@ pub async fn of_request(
 }
 
 /// What was said when a request was cancelled; empty where nothing was, or where that cannot be read.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn cancelled(tx: &Tx, organization: OrganizationId, request: RequestId) -> Result<String, Error> {
     let rows = events::Entity::find()
         .filter(events::Column::OrganizationId.eq(organization.0))
@@ -99,9 +87,6 @@ pub async fn cancelled(tx: &Tx, organization: OrganizationId, request: RequestId
 }
 
 /// Everything that belongs to a break-glass session, in the order in which it happened.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_session(
     tx: &Tx,
     organization: OrganizationId,
@@ -116,9 +101,6 @@ pub async fn of_session(
 }
 
 /// Some events by their ids.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_ids(
     tx: &Tx,
     organization: OrganizationId,
@@ -134,9 +116,6 @@ pub async fn by_ids(
 
 /// What happened to requests after an event: the newest `limit`, in the order in which they happened. What
 /// cannot be read is not told.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_requests_after(
     tx: &Tx,
     organization: OrganizationId,
@@ -160,9 +139,6 @@ pub async fn of_requests_after(
 }
 
 /// The kinds of the events of break-glass sessions after a sequence, each once. A kind that is unknown here is left out.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn kinds_of_sessions_after(
     tx: &Tx,
     organization: OrganizationId,
@@ -180,9 +156,6 @@ pub async fn kinds_of_sessions_after(
 }
 
 /// The events of these ids, the newest first.
-///
-/// # Errors
-/// Only internal ones.
 pub(super) async fn of_ids(
     tx: &Tx,
     ids: impl IntoIterator<Item = Uuid>,

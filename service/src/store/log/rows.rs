@@ -8,9 +8,6 @@ use sea_orm::sea_query::SelectStatement;
 use sea_orm::{ConnectionTrait, FromQueryResult, IdenStatic, QueryResult, TryGetable};
 
 /// The events that a statement finds. It selects all their columns.
-///
-/// # Errors
-/// The database cannot be read.
 pub(super) async fn read(tx: &Tx, query: &SelectStatement) -> Result<Vec<events::Model>, Error> {
     let found = tx.query_all_raw(tx.get_database_backend().build(query)).await?;
     Ok(found.iter().map(|row| events::Model::from_query_result(row, "").unwrap_or_else(|_| damaged(row))).collect())

@@ -41,9 +41,6 @@ async fn insert(tx: &Tx, rows: &[rows::Model]) -> Result<(), Error> {
 
 /// Mails members who want it what they are told of a request, after a while. What waited for them of the same kind is
 /// replaced: the new one tells it all.
-///
-/// # Errors
-/// Only internal ones.
 pub(in crate::store) async fn enqueue_news(
     tx: &Tx,
     about: About,
@@ -65,9 +62,6 @@ pub(in crate::store) async fn enqueue_news(
 
 /// Mails those to whom it was mailed that a request waits, or waits too long, by what it was decided, but for these
 /// members. A mail that is being sent counts as mailed.
-///
-/// # Errors
-/// Only internal ones.
 pub(in crate::store) async fn enqueue_handled(
     tx: &Tx,
     about: About,
@@ -129,9 +123,6 @@ pub(in crate::store) async fn read_unmailed(tx: &Tx, organization: OrganizationI
 }
 
 /// Mails each member the event of which they are alerted, at once and whatever they want.
-///
-/// # Errors
-/// Only internal ones.
 pub(in crate::store) async fn enqueue_alerts(
     tx: &Tx,
     organization: OrganizationId,
@@ -148,9 +139,6 @@ pub(in crate::store) async fn enqueue_alerts(
 }
 
 /// Mails a member a test.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn enqueue_test(tx: &Tx, organization: OrganizationId, to: MemberId, at: Timestamp) -> Result<(), Error> {
     insert(tx, &[waiting(organization, to, Occasion::Test, at)]).await
 }

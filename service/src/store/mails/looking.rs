@@ -19,9 +19,6 @@ pub struct Counts {
 }
 
 /// How many mails of an organization wait, were sent since an instant, and were given up.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn counts(tx: &Tx, organization: OrganizationId, since: Timestamp) -> Result<Counts, Error> {
     let of = |state: &str| rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::State.eq(state));
     Ok(Counts {
@@ -33,9 +30,6 @@ pub async fn counts(tx: &Tx, organization: OrganizationId, since: Timestamp) -> 
 
 /// The newest mails of an organization that were given up, or that failed and are tried again; with whether they are
 /// given up.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn failed(tx: &Tx, organization: OrganizationId, limit: u64) -> Result<Vec<(Mail, bool)>, Error> {
     let rows = rows::Entity::find()
         .filter(C::OrganizationId.eq(organization.0))

@@ -19,9 +19,6 @@ pub enum Now {
 }
 
 /// Writes what came of the `number`th attempt, where that still counts: another one may have begun meanwhile.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(tx: &Tx, id: Uuid, number: u32, now: Now, error: Option<&str>) -> Result<(), Error> {
     let (state, next, sent) = match now {
         Now::Sent(at) => (SENT, None, Some(at)),
@@ -42,9 +39,6 @@ pub async fn settle(tx: &Tx, id: Uuid, number: u32, now: Now, error: Option<&str
 }
 
 /// Lets mails wait until an instant, without an attempt.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn postpone(tx: &Tx, ids: &[Uuid], until: Timestamp) -> Result<(), Error> {
     let these = C::Id.is_in(ids.iter().copied());
     rows::Entity::update_many().col_expr(C::NextAt, Expr::value(until)).filter(these).exec(&**tx).await?;
@@ -52,9 +46,6 @@ pub async fn postpone(tx: &Tx, ids: &[Uuid], until: Timestamp) -> Result<(), Err
 }
 
 /// Lets what is due of a member wait until an instant, without an attempt.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn postpone_due(tx: &Tx, member: MemberId, now: Timestamp, until: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::NextAt, Expr::value(until))
@@ -67,9 +58,6 @@ pub async fn postpone_due(tx: &Tx, member: MemberId, now: Timestamp, until: Time
 }
 
 /// Gives up what was due before an instant and still waits.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn give_up(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(FAILED))
@@ -83,9 +71,6 @@ pub async fn give_up(tx: &Tx, before: Timestamp) -> Result<(), Error> {
 }
 
 /// Keeps that mails are not needed any more.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn discard(tx: &Tx, ids: &[Uuid]) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(DROPPED))
@@ -98,9 +83,6 @@ pub async fn discard(tx: &Tx, ids: &[Uuid]) -> Result<(), Error> {
 
 /// Lets mails of an organization that were given up wait again, with all their attempts: one, or all of them. Gives
 /// how many.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn retry(tx: &Tx, organization: OrganizationId, one: Option<Uuid>, now: Timestamp) -> Result<u64, Error> {
     let which = one.map_or_else(Condition::all, |id| Condition::all().add(C::Id.eq(id)));
     let result = rows::Entity::update_many()
@@ -116,9 +98,6 @@ pub async fn retry(tx: &Tx, organization: OrganizationId, one: Option<Uuid>, now
 }
 
 /// Removes what was made before an instant and does not wait any more, a piece at a time. Gives how many.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn forget(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
     let ids: Vec<Uuid> = rows::Entity::find()
         .select_only()

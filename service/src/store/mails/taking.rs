@@ -15,9 +15,6 @@ pub const URGENT: [Occasion; 2] = [Occasion::Alert, Occasion::Test];
 
 /// Members, of all organizations, for whom something is due: those first who have something urgent, and then those
 /// who wait for the longest.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, MemberId)>, Error> {
     members_with(tx, rows::Entity::find(), now, limit).await
 }
@@ -52,9 +49,6 @@ async fn members_with(
 
 /// What is due of a member, the oldest first, locked. What another process is about to take at this moment is left to
 /// it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn lock_due(tx: &Tx, member: MemberId, now: Timestamp, limit: u64) -> Result<Vec<Mail>, Error> {
     let found = rows::Entity::find()
         .filter(C::MemberId.eq(member.0))
@@ -69,9 +63,6 @@ pub async fn lock_due(tx: &Tx, member: MemberId, now: Timestamp, limit: u64) -> 
 }
 
 /// When the newest of a member's mails was put on its way that no attempt was made at, due or not, but for urgent ones.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn newest(tx: &Tx, member: MemberId) -> Result<Option<Timestamp>, Error> {
     let newest = rows::Entity::find()
         .filter(C::MemberId.eq(member.0))
@@ -86,9 +77,6 @@ pub async fn newest(tx: &Tx, member: MemberId) -> Result<Option<Timestamp>, Erro
 }
 
 /// Keeps that these are being sent, until an instant.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn taken(tx: &Tx, ids: &[Uuid], until: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::Attempts, Expr::col(C::Attempts).add(1))

@@ -48,9 +48,6 @@ pub(super) async fn put(tx: &Tx, about: About, late: Late) -> Result<(), Error> 
 }
 
 /// The requests that wait for the worker, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due(tx: &Tx, limit: u64) -> Result<Vec<About>, Error> {
     let rows = rows::Entity::find().order_by_asc(rows::Column::At).limit(limit).all(&**tx).await?;
     let about = |row: rows::Model| About {
@@ -61,9 +58,6 @@ pub async fn due(tx: &Tx, limit: u64) -> Result<Vec<About>, Error> {
 }
 
 /// What is left to do for a request.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_request(tx: &Tx, request: RequestId) -> Result<Option<Late>, Error> {
     let Some(row) = rows::Entity::find_by_id(request.0).one(&**tx).await? else { return Ok(None) };
     let by = By { event: row.event_id.map(EventId), at: row.at };
@@ -71,9 +65,6 @@ pub async fn of_request(tx: &Tx, request: RequestId) -> Result<Option<Late>, Err
 }
 
 /// Notifies at most `limit` of the members for whom a request waits `on`; true where none is left.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn write_some(
     tx: &Tx,
     about: About,

@@ -43,9 +43,6 @@ const SETTLED: [NotificationKind; 3] =
 
 /// Tells everyone who must hear of an outcome that is being recorded. `ids` are those of its events,
 /// and `acting` whose act it is.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn tell(
     tx: &Tx,
     organization: OrganizationId,
@@ -142,9 +139,6 @@ pub struct By {
 /// Brings the notifications that a request waits up to date: members for whom it waits anew are told,
 /// and everyone else's becomes handled. For members who `know` it is no news. When it has `ended` (it was pending and is
 /// no more), that it expires soon and was escalated is handled, too.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn settle(
     tx: &Tx,
     about: About,
@@ -205,9 +199,6 @@ async fn bring_up_to_date(
 }
 
 /// Tells members something, as news unless the flag beside them says that they know it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn put(
     tx: &Tx,
     about: About,

@@ -44,9 +44,6 @@ impl FromStr for Position {
 }
 
 /// The caller's notifications, the newest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(
     tx: &Tx,
     caller: &Caller,
@@ -66,9 +63,6 @@ pub async fn find(
 }
 
 /// The caller's of these requests.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_member(
     tx: &Tx,
     caller: &Caller,
@@ -86,9 +80,6 @@ pub struct Unread {
 
 /// Counts the caller's unread notifications and alerts in one statement, since every page shows both. Each count stops at
 /// `most`.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unread(tx: &Tx, caller: &Caller, most: Option<u64>) -> Result<Unread, Error> {
     // There can be thousands. Without the organization, which the member implies, the index alone answers.
     let theirs = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
@@ -109,27 +100,18 @@ pub async fn unread(tx: &Tx, caller: &Caller, most: Option<u64>) -> Result<Unrea
 }
 
 /// Whether the caller has unread ones of a request.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any_unread_of(tx: &Tx, caller: &Caller, request: RequestId) -> Result<bool, Error> {
     let of = own(caller).filter(C::RequestId.eq(request.0)).filter(C::ReadAt.is_null());
     Ok(of.limit(1).one(&**tx).await?.is_some())
 }
 
 /// Marks the caller's with these ids as read; others are not touched.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn mark_read(tx: &Tx, caller: &Caller, ids: &[NotificationId], now: Timestamp) -> Result<(), Error> {
     marked(tx, caller, now).filter(C::Id.is_in(ids.iter().map(|id| id.0))).exec(&**tx).await?;
     Ok(())
 }
 
 /// Marks all of the caller's as read, but for what came after `until`.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn mark_all_read(tx: &Tx, caller: &Caller, until: Option<Timestamp>, now: Timestamp) -> Result<(), Error> {
     let until = until.map_or(Condition::all(), |until| Condition::all().add(C::At.lte(until)));
     marked(tx, caller, now).filter(until).exec(&**tx).await?;
@@ -137,9 +119,6 @@ pub async fn mark_all_read(tx: &Tx, caller: &Caller, until: Option<Timestamp>, n
 }
 
 /// Marks the caller's of a request as read.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn mark_read_of(tx: &Tx, caller: &Caller, request: RequestId, now: Timestamp) -> Result<(), Error> {
     marked(tx, caller, now).filter(C::RequestId.eq(request.0)).exec(&**tx).await?;
     Ok(())
@@ -162,9 +141,6 @@ fn marked(tx: &Tx, caller: &Caller, now: Timestamp) -> UpdateMany<notifications:
 }
 
 /// The notifications as their reader sees them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn views(
     tx: &Tx,
     system: &System,
@@ -176,9 +152,6 @@ pub async fn views(
 
 /// The notifications as their reader sees them, each with what became of its request by what it tells: see
 /// [`Notice::fate`].
-///
-/// # Errors
-/// Only internal ones.
 pub async fn with_fates(
     tx: &Tx,
     system: &System,

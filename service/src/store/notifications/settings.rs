@@ -10,9 +10,6 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 use std::collections::BTreeSet;
 
 /// The members of an organization who do not want a kind.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn muted(tx: &Tx, organization: OrganizationId, kind: NotificationKind) -> Result<BTreeSet<MemberId>, Error> {
     Ok(snapshot(tx, organization).await?.facts.muted.get(&kind).cloned().unwrap_or_default())
 }
@@ -23,18 +20,12 @@ pub(in crate::store) async fn read_muted(tx: &Tx, organization: OrganizationId) 
 }
 
 /// The kinds that the caller does not want.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn muted_by(tx: &Tx, caller: &Caller) -> Result<BTreeSet<NotificationKind>, Error> {
     let rows = muted::Entity::find().filter(muted::Column::MemberId.eq(caller.member.0)).all(&**tx).await?;
     Ok(rows.into_iter().filter_map(|row| row.kind.parse().ok()).collect())
 }
 
 /// Sets the kinds that the caller does not want.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_muted(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKind>) -> Result<(), Error> {
     muted::Entity::delete_many().filter(muted::Column::MemberId.eq(caller.member.0)).exec(&**tx).await?;
     let rows = kinds.iter().map(|kind| muted::ActiveModel {
@@ -50,18 +41,12 @@ pub async fn set_muted(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKi
 }
 
 /// The kinds that a member does not want by email.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn unmailed_by(tx: &Tx, member: MemberId) -> Result<BTreeSet<NotificationKind>, Error> {
     let rows = unmailed::Entity::find().filter(unmailed::Column::MemberId.eq(member.0)).all(&**tx).await?;
     Ok(rows.into_iter().filter_map(|row| row.kind.parse().ok()).collect())
 }
 
 /// Sets the kinds that the caller does not want by email.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_unmailed(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKind>) -> Result<(), Error> {
     unmailed::Entity::delete_many().filter(unmailed::Column::MemberId.eq(caller.member.0)).exec(&**tx).await?;
     let rows = kinds.iter().map(|kind| unmailed::ActiveModel {
@@ -77,9 +62,6 @@ pub async fn set_unmailed(tx: &Tx, caller: &Caller, kinds: &BTreeSet<Notificatio
 }
 
 /// When a member wants no email.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn quiet_hours_of(tx: &Tx, member: MemberId) -> Result<Option<QuietHours>, Error> {
     let Some(row) = quiet_hours::Entity::find_by_id(member.0).one(&**tx).await? else { return Ok(None) };
     let hour = |hour: i32| u8::try_from(hour).map_err(Error::internal);
@@ -89,9 +71,6 @@ pub async fn quiet_hours_of(tx: &Tx, member: MemberId) -> Result<Option<QuietHou
 }
 
 /// Sets when the caller wants no email.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn set_quiet_hours(tx: &Tx, caller: &Caller, hours: Option<&QuietHours>) -> Result<(), Error> {
     quiet_hours::Entity::delete_by_id(caller.member.0).exec(&**tx).await?;
     if let Some(hours) = hours {

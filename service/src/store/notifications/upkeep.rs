@@ -25,9 +25,6 @@ pub struct Kept {
 }
 
 /// Every organization.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn organizations(tx: &Tx) -> Result<Vec<Kept>, Error> {
     let rows: Vec<(Uuid, i64)> = organizations::Entity::find()
         .select_only()
@@ -50,18 +47,12 @@ pub struct Sweep {
 }
 
 /// How far an organization's are.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn sweep(tx: &Tx, organization: OrganizationId) -> Result<Sweep, Error> {
     let row = notification_sweeps::Entity::find_by_id(organization.0).one(&**tx).await?;
     Ok(row.map(|row| Sweep { done: row.done, target: row.target, before: row.before }).unwrap_or_default())
 }
 
 /// Keeps how far they are.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn save_sweep(tx: &Tx, organization: OrganizationId, sweep: Sweep) -> Result<(), Error> {
     use notification_sweeps::Column as C;
     let row = notification_sweeps::ActiveModel {
@@ -76,9 +67,6 @@ pub async fn save_sweep(tx: &Tx, organization: OrganizationId, sweep: Sweep) -> 
 }
 
 /// The sequence of the last change of membership after this one, if there was any.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn last_change_of_membership(
     tx: &Tx,
     organization: OrganizationId,
@@ -97,9 +85,6 @@ pub async fn last_change_of_membership(
 }
 
 /// Pending requests with numbers below `before`, the newest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn pending(
     tx: &Tx,
     organization: OrganizationId,
@@ -117,9 +102,6 @@ pub async fn pending(
 }
 
 /// Who is told of each of these requests that it waits for them.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn open_waits(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,
@@ -143,9 +125,6 @@ pub async fn open_waits(
 
 /// Pending requests of an organization whose deadline comes before `until`, and of which that was not
 /// told yet; the nearest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn due_for_warning(
     tx: &Tx,
     organization: OrganizationId,
@@ -176,9 +155,6 @@ pub async fn due_for_warning(
 }
 
 /// Keeps that it was told of a request that it expires soon; false where it had been before.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn warned(tx: &Tx, request: RequestId, now: Timestamp) -> Result<bool, Error> {
     let known = expiry_warnings::Entity::find_by_id(request.0).one(&**tx).await?;
     if known.is_none() {
@@ -189,9 +165,6 @@ pub async fn warned(tx: &Tx, request: RequestId, now: Timestamp) -> Result<bool,
 }
 
 /// Notifications to which nothing happened since `before` and whose request has ended, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn old(tx: &Tx, before: Timestamp, limit: u64) -> Result<Vec<NotificationId>, Error> {
     let old: Vec<Uuid> = select_old(before)
         .limit(limit)
@@ -204,9 +177,6 @@ pub async fn old(tx: &Tx, before: Timestamp, limit: u64) -> Result<Vec<Notificat
 }
 
 /// Whether [`old`] would find any.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn any_old(tx: &Tx, before: Timestamp) -> Result<bool, Error> {
     let any: Option<Uuid> = select_old(before).limit(1).into_tuple().one(&**tx).await?;
     Ok(any.is_some())
@@ -231,9 +201,6 @@ fn select_old(before: Timestamp) -> Select<notifications::Entity> {
 }
 
 /// Removes notifications.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn forget(tx: &Tx, ids: &[NotificationId]) -> Result<(), Error> {
     let these = notifications::Column::Id.is_in(ids.iter().map(|id| id.0));
     notifications::Entity::delete_many().filter(these).exec(&**tx).await?;

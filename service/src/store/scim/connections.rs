@@ -28,33 +28,21 @@ impl From<Model> for Connection {
 }
 
 /// The connections of an organization, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_organization(tx: &Tx, organization: OrganizationId) -> Result<Vec<Connection>, Error> {
     all(tx, C::OrganizationId.eq(organization.0)).await
 }
 
 /// The connections of a provider, in all organizations.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_issuer(tx: &Tx, issuer: &str) -> Result<Vec<Connection>, Error> {
     all(tx, C::Issuer.eq(issuer)).await
 }
 
 /// The connection of a provider in an organization.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(tx: &Tx, organization: OrganizationId, issuer: &str) -> Result<Option<Connection>, Error> {
     Ok(of_organization(tx, organization).await?.into_iter().find(|connection| connection.issuer == issuer))
 }
 
 /// The connection whose token has this hash.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_hash(tx: &Tx, hash: &str) -> Result<Option<Connection>, Error> {
     Ok(all(tx, C::SecretHash.eq(hash)).await?.pop())
 }
@@ -65,9 +53,6 @@ pub(super) async fn all(tx: &Tx, which: Expr) -> Result<Vec<Connection>, Error> 
 }
 
 /// Adds a connection, or replaces its token and org role.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn save(tx: &Tx, connection: Connection) -> Result<(), Error> {
     let Connection { id, organization, issuer, role, secret_hash, last_used_at } = connection;
     let row = Model { id, organization_id: organization.0, issuer, role_id: role.0, secret_hash, last_used_at };
@@ -77,18 +62,12 @@ pub async fn save(tx: &Tx, connection: Connection) -> Result<(), Error> {
 }
 
 /// Notes a call.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn used(tx: &Tx, id: Uuid, now: Timestamp) -> Result<(), Error> {
     Entity::update_many().col_expr(C::LastUsedAt, Expr::value(now)).filter(C::Id.eq(id)).exec(&**tx).await?;
     Ok(())
 }
 
 /// Removes a connection with its users and groups.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())

@@ -21,9 +21,6 @@ pub enum WithUsers {
 }
 
 /// Groups, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(
     tx: &Tx,
     connection: Uuid,
@@ -53,9 +50,6 @@ pub async fn find(
 }
 
 /// Adds or replaces a group, which `had` these users.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn save(tx: &Tx, connection: Uuid, group: &Resource<Group>, had: &BTreeSet<Uuid>) -> Result<(), Error> {
     let Group { display_name, external_id, users } = &group.attributes;
     let row = Model {
@@ -83,9 +77,6 @@ pub async fn save(tx: &Tx, connection: Uuid, group: &Resource<Group>, had: &BTre
 }
 
 /// Removes a group.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())

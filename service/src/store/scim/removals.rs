@@ -19,9 +19,6 @@ pub struct Removals {
 }
 
 /// The groups that `only` one member left, or that each did.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn left_groups(
     tx: &Tx,
     organization: OrganizationId,
@@ -38,9 +35,6 @@ pub async fn left_groups(
 }
 
 /// Changes a member's removals, and gives those from before.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn edit(
     tx: &Tx,
     member: MemberId,
@@ -64,17 +58,11 @@ pub async fn edit(
 }
 
 /// Whether any provider has a member deactivated.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn is_deactivated(tx: &Tx, member: MemberId) -> Result<bool, Error> {
     Ok(Entity::find().filter(C::MemberId.eq(member.0)).filter(C::Deactivated.eq(true)).one(&**tx).await?.is_some())
 }
 
 /// Notes that someone reactivated a member by hand.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn reactivated(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Entity::update_many()
         .col_expr(C::Deactivated, Expr::value(false))

@@ -27,17 +27,11 @@ pub struct StoredUser {
 }
 
 /// Users, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(tx: &Tx, connection: Uuid, lookup: Lookup<'_>) -> Result<Vec<StoredUser>, Error> {
     all(tx, connection, lookup.condition(C::Id, C::NameKey, C::ExternalId)).await
 }
 
 /// The users with these ids. Unknown ids are left out.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn with_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result<Vec<StoredUser>, Error> {
     let mut found = Vec::new();
     for ids in Vec::from_iter(ids.iter().copied()).chunks(CHUNK) {
@@ -47,9 +41,6 @@ pub async fn with_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result
 }
 
 /// The user with an email address.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn by_email(tx: &Tx, connection: Uuid, email: &str) -> Result<Option<StoredUser>, Error> {
     Ok(all(tx, connection, C::Email.eq(email)).await?.pop())
 }
@@ -75,9 +66,6 @@ pub async fn pass_on(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error>
 }
 
 /// The user that stands for a member.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn of_member(tx: &Tx, connection: Uuid, member: MemberId) -> Result<Option<StoredUser>, Error> {
     Ok(all(tx, connection, C::MemberId.eq(member.0)).await?.pop())
 }
@@ -96,17 +84,11 @@ async fn all(tx: &Tx, connection: Uuid, which: impl IntoCondition) -> Result<Vec
 }
 
 /// How many users are active.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn count_active(tx: &Tx, connection: Uuid) -> Result<u64, Error> {
     Ok(Entity::find().filter(C::ConnectionId.eq(connection)).filter(C::Active.eq(true)).count(&**tx).await?)
 }
 
 /// The connections that manage a member with this login.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn managing(tx: &Tx, login: LoginId) -> Result<Vec<Connection>, Error> {
     let theirs = members::Entity::find().filter(members::Column::LoginId.eq(login.0));
     let users =
@@ -116,9 +98,6 @@ pub async fn managing(tx: &Tx, login: LoginId) -> Result<Vec<Connection>, Error>
 }
 
 /// Adds or replaces a user.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn save(tx: &Tx, connection: Uuid, user: &StoredUser) -> Result<(), Error> {
     let Resource { id, attributes, created_at, changed_at } = &user.resource;
     let row = Model {
@@ -140,18 +119,12 @@ pub async fn save(tx: &Tx, connection: Uuid, user: &StoredUser) -> Result<(), Er
 }
 
 /// Removes a user, also from its groups.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())
 }
 
 /// Removes all that providers sent about a member.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn erase(tx: &Tx, member: MemberId) -> Result<(), Error> {
     scim_members::Entity::delete_many().filter(scim_members::Column::MemberId.eq(member.0)).exec(&**tx).await?;
     Entity::delete_many().filter(C::MemberId.eq(member.0)).exec(&**tx).await?;

@@ -13,9 +13,6 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Writes it for a new request.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -37,9 +34,6 @@ pub async fn insert(
 }
 
 /// Keeps it true of a request that changed.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn record(tx: &Tx, organization: OrganizationId, before: &Request, after: &Request) -> Result<(), Error> {
     if matched(before) != matched(after) {
         let old = request_policies::Entity::delete_many();

@@ -90,9 +90,6 @@ pub enum States {
 }
 
 /// Requests in an order, from behind a place in it.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
@@ -111,9 +108,6 @@ pub async fn find(
 }
 
 /// Those of a few requests that fit, in an order.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find_few(
     tx: &Tx,
     organization: OrganizationId,
@@ -180,9 +174,6 @@ async fn of_database(
 
 /// No index has both the requests that are recorded as expired and those that are due, so a database walks the whole history for
 /// them. But nearly always none is due.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn narrowed<'a>(tx: &Tx, criteria: &'a Criteria, now: Timestamp) -> Result<Cow<'a, Criteria>, Error> {
     if criteria.states == States::Only(StateName::Expired) && due(tx, now, 1).await?.is_empty() {
         return Ok(Cow::Owned(Criteria { states: States::RecordedExpired, ..criteria.clone() }));

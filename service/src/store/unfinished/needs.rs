@@ -128,9 +128,6 @@ pub struct Delegated {
 
 impl Approvable {
     /// Asks the core about every policy that a pending request of the organization waits for.
-    ///
-    /// # Errors
-    /// Only internal ones.
     pub async fn by(tx: &Tx, organization: OrganizationId, member: MemberId, roster: &Roster) -> Result<Self, Error> {
         look(tx, organization, |all| all.approvable(member, roster)).await
     }

@@ -11,9 +11,6 @@ use governance::scim::Group;
 use uuid::Uuid;
 
 /// Groups, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(
     system: &System,
     client: &Client,

@@ -8,9 +8,6 @@ use governance::scim::User;
 use uuid::Uuid;
 
 /// Users, the oldest first.
-///
-/// # Errors
-/// Only internal ones.
 pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Result<Vec<Resource<User>>, Error> {
     let found = users::find(&system.store.read().await?, client.connection.id, lookup).await?;
     Ok(found.into_iter().map(|user| user.resource).collect())

@@ -1,4 +1,4 @@
-//! The one way in which a server function or a page says no.
+//! The error type of all server functions and pages.
 
 use std::collections::BTreeMap;
 
@@ -8,55 +8,54 @@ use leptos::server_fn::codec::JsonEncoding;
 use leptos::server_fn::error::{FromServerFnError, ServerFnErrorErr};
 use serde::{Deserialize, Serialize};
 
-/// Why something was not done, in words for the person who asked.
+/// An error with a message for the user.
 ///
-/// Every server function returns `Result<T, Refused>`. A refused form comes back with it as a one-time flash (see
-/// [`crate::form`]); [`crate::page::load`] shows it as the page of its status.
+/// Every server function returns `Result<T, AppError>`. A failed form gets the error back as a one-time flash (see
+/// [`crate::form`]), and [`crate::page::load`] renders it as the error page for its status.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{message}")]
 pub struct Refused {
-    /// The HTTP status that says the same to a machine.
+    /// The HTTP status code.
     pub status: u16,
-    /// One sentence for the head of the form or page.
+    /// One sentence to show at the top of the form or page.
     pub message: String,
     /// Further sentences, such as the violations of several policies.
     #[serde(default)]
     pub details: Vec<String>,
-    /// What is wrong with which field, by the field's `name`.
+    /// Error messages by the form field's `name`.
     #[serde(default)]
     pub errors: BTreeMap<String, String>,
-    /// What it would make impossible, where it only waits to be confirmed.
+    /// The policies and requests that the change would block. Set if the change only needs the user's confirmation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub impact: Option<Box<Impact>>,
 }
 
 impl Refused {
-    /// A refusal with a status and one sentence.
     pub fn new(status: u16, message: impl Into<String>) -> Self {
         Self { status, message: quoted(&message.into()), ..Self::default() }
     }
 
-    /// Fields to mend (422). Add them with [`Refused::field`].
+    /// Creates a validation error (422). Add field errors with [`AppError::field`].
     pub fn invalid() -> Self {
         Self::new(422, t!(problems.invalid))
     }
 
-    /// Nothing there that the caller may see (404).
+    /// Creates a 404 error, for something that doesn't exist or that the caller can't see.
     pub fn not_found() -> Self {
         Self::new(404, t!(problems.not_found))
     }
 
-    /// Nobody is signed in (401): pages and plain forms lead to the login page.
+    /// Creates a 401 error. Pages and plain forms redirect it to the login page.
     pub fn unauthenticated() -> Self {
         Self::new(401, t!(problems.logged_out))
     }
 
-    /// Our fault (500). What went wrong is logged, never shown.
+    /// Creates a 500 error. The cause is logged, never shown.
     pub fn internal() -> Self {
         Self::new(500, t!(problems.internal))
     }
 
-    /// Adds a sentence to one field.
+    /// Sets the error message of one field.
     #[must_use]
     pub fn field(mut self, name: impl Into<String>, message: impl Into<String>) -> Self {
         self.errors.insert(name.into(), quoted(&message.into()));
@@ -64,15 +63,16 @@ impl Refused {
     }
 }
 
-/// A fragment ("is required") as a sentence.
+/// Turns a fragment such as "is required" into a sentence.
 pub(crate) fn sentence(text: &str) -> String {
     let stop = if text.ends_with(['.', '!', '?']) { "" } else { "." };
     capital(text) + stop
 }
 
-/// An error as a page shows it. The API and the command put what someone typed between backticks, and pages between quotes.
+/// Replaces pairs of backticks with quotation marks. Errors put user input in backticks for the API and the CLI, but
+/// pages use quotes.
 pub(crate) fn quoted(error: &str) -> String {
-    // A backtick was typed, so no one knows which ones belong together.
+    // An odd count means that the user's input has a backtick, so the pairs are ambiguous.
     if error.matches('`').count() % 2 == 1 {
         return error.to_owned();
     }

@@ -1,4 +1,4 @@
-//! The whole site map on one page.
+//! The route table of all pages.
 
 use leptos::prelude::*;
 use leptos_router::components::{FlatRoutes, Route, Router};
@@ -29,7 +29,7 @@ use crate::pages::settings::{
 };
 use crate::pages::simulator::SimulatorPage;
 
-/// Every page and its address.
+/// The router that maps each path to its page.
 #[component]
 pub fn Site() -> impl IntoView {
     view! {

@@ -1,8 +1,8 @@
-//! Who is visiting, for server functions, pages and REST alike.
+//! Identifies the user of the current HTTP request, for server functions, pages and REST.
 //!
-//! The server makes one [`Visit`] a request and puts it into the context, where the functions of this
-//! module find it, also after an await. The session holds who signed in and the organization they
-//! chose; everything else is read anew, so a member who was deactivated is out at once.
+//! The server creates one [`Visit`] per request and puts it in the Leptos context, where these functions find it, even
+//! after an await. The session stores the login and the selected organization. Everything else is read on each request,
+//! so a deactivated member loses access immediately.
 
 mod proof;
 mod viewer;
@@ -26,74 +26,54 @@ use crate::Refused;
 pub struct DemoLogin {
     pub email: String,
     pub password: String,
-    /// Who it is, in a few words.
+    /// A short description of the person's role.
     pub role: String,
 }
 
-/// The logins that the login page offers; in the context only while the demo is served.
+/// The logins that the login page offers. Present in the context only in demo mode.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DemoLogins(pub Vec<DemoLogin>);
 
-/// This request's visit.
-///
-/// # Errors
-/// 500 outside a request.
+/// Returns the current request's [`Visit`]. Fails with 500 outside a request.
 pub fn visit() -> Result<Visit, Refused> {
     use_context::<Visit>().ok_or_else(|| {
-        tracing::error!("there is no visit in the context");
+        tracing::error!("failed to find the visit in the request context");
         Refused::internal()
     })
 }
 
-/// What service verbs need first.
-///
-/// # Errors
-/// As [`visit`].
+/// Returns the [`System`] that service operations take as their first argument.
 pub fn system() -> Result<System, Refused> {
     Ok(visit()?.system().clone())
 }
 
-/// Whether people can log in with passwords on this server.
+/// Returns whether this server allows password logins.
 pub fn has_passwords() -> bool {
     system().is_ok_and(|system| system.has_passwords())
 }
 
-/// The member on whose behalf this request acts, in the organization they chose.
-///
-/// # Errors
-/// 401 when nobody is signed in.
+/// Returns the member that this request acts for, in their selected organization.
 pub async fn caller() -> Result<Caller, Refused> {
     Ok(visit()?.caller().await?)
 }
 
-/// The login that is signed in, for what belongs to a person and not to a membership.
-///
-/// # Errors
-/// 401 when nobody is signed in.
+/// Returns the current login, for data that belongs to a person rather than a membership.
 pub async fn login() -> Result<LoginId, Refused> {
     Ok(visit()?.login().await?)
 }
 
-/// All that the frame of a page needs to know of its reader. Read once a request.
-///
-/// # Errors
-/// 401 when nobody is signed in.
+/// Returns the data that the page frame needs about the user. Loaded once per request.
 pub async fn viewer() -> Result<Viewer, Refused> {
     Ok(visit()?.viewer().await?)
 }
 
-/// The same member, after confirming with a second factor what the form does, if it sends one.
-///
-/// # Errors
-/// 401 when nobody is signed in; 422 with the field `code` or `passkey`.
+/// Returns the caller, after verifying the second factor that the form submitted, if any.
 pub async fn confirmed(given: Given<'_>) -> Result<Caller, Refused> {
     Ok(visit()?.confirmed(given).await?)
 }
 
-/// How the reader confirms an act that must be confirmed; `None` if they did so lately, or needn't.
-///
-/// # Errors
-/// 401 when nobody is signed in.
+/// Returns the second factors that the viewer can use for step-up authentication. Returns `None` if it isn't
+/// `required`, or if they confirmed recently.
 pub async fn step_up(required: bool) -> Result<Option<Ways>, Refused> {
     let visit = visit()?;
     if !required || visit.is_confirmed().await? {
@@ -103,23 +83,16 @@ pub async fn step_up(required: bool) -> Result<Option<Ways>, Refused> {
     Ok(Some(Ways::from(&own)))
 }
 
-/// Signs in: in a new session, whose id nobody can have known before.
+/// Logs in with a new session id, which prevents session fixation.
 pub async fn sign_in(signed_in: SignedIn) -> Result<(), Refused> {
     Ok(visit()?.sign_in(signed_in).await?)
 }
 
-/// The id of this session, to tell it from the login's other ones.
-///
-/// # Errors
-/// As [`visit`].
+/// Returns the current session's id, to distinguish it from the login's other sessions.
 pub fn session_id() -> Result<Option<String>, Refused> {
     Ok(visit()?.session_id())
 }
 
-/// The address that the request came from.
-///
-/// # Errors
-/// As [`visit`].
 pub fn address() -> Result<IpAddr, Refused> {
     Ok(visit()?.address())
 }

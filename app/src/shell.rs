@@ -12,9 +12,9 @@ use crate::components::shell::Theme;
 use crate::kit::escaped;
 use crate::routes::Site;
 
-/// The document of the page at the requested address.
+/// Renders the HTML document for the requested URL.
 ///
-/// The server leaves out the scripts again when the page turns out to hold no island.
+/// The server strips the hydration scripts if the page has no islands.
 pub fn shell(options: LeptosOptions) -> impl IntoView {
     provide_meta_context();
     allow_own_scripts();
@@ -40,15 +40,16 @@ pub fn shell(options: LeptosOptions) -> impl IntoView {
     }
 }
 
-/// The `<title>` of a page. Names that people chose stand in it, and Leptos writes it as it is.
+/// Formats a page's `<title>`. Escapes the text, because it can contain user-chosen names and Leptos writes it
+/// unescaped.
 fn title(page: String) -> String {
     if page.is_empty() { "Countersign".to_owned() } else { t!(frame.page_title, page = escaped(&page)) }
 }
 
-/// Sends the content security policy that names this response's nonce.
+/// Sets the `Content-Security-Policy` header with this response's nonce.
 fn allow_own_scripts() {
     let (Some(nonce), Some(response)) = (use_nonce(), use_context::<ResponseOptions>()) else { return };
-    // cargo-leptos reloads the page over a socket on another port while developing.
+    // In development, cargo-leptos reloads the page through a WebSocket on another port.
     let reload = if std::env::var_os("LEPTOS_WATCH").is_some() { " ws:" } else { "" };
     let policy = format!(
         "default-src 'none'; script-src 'self' 'nonce-{nonce}' 'wasm-unsafe-eval'; style-src 'self' 'nonce-{nonce}'; \

@@ -1,4 +1,4 @@
-//! How a verb's error looks from outside: one status table for pages and REST, and its words on a page.
+//! Maps service errors to HTTP statuses for pages and REST, and to messages for pages.
 
 use governance::Refusal;
 use governance::refusal::Violation;
@@ -9,7 +9,7 @@ use crate::Refused;
 use crate::refused::quoted;
 pub(crate) use crate::refused::sentence;
 
-/// The HTTP status that says the same as the error.
+/// Returns the HTTP status code for an error.
 pub fn status(error: &Error) -> u16 {
     match error {
         Error::Refused(refusal) => match refusal {
@@ -49,7 +49,7 @@ pub fn status(error: &Error) -> u16 {
     }
 }
 
-/// Logs an internal error with a new id, by which whoever was told it can have it looked up.
+/// Logs an internal error under a new id. The user sees the id, so an operator can find the log entry.
 pub fn log_internal(error: &Error) -> Uuid {
     let id = Uuid::new_v4();
     let cause = std::error::Error::source(error).map(ToString::to_string).unwrap_or_default();
@@ -61,9 +61,9 @@ impl From<Error> for Refused {
     fn from(error: Error) -> Self {
         let code = status(&error);
         match error {
-            // A wrong password is for the login form to show; 401 would lead away from it.
+            // Show a wrong password on the login form. A 401 would redirect away from it.
             Error::BadCredentials => Self::new(422, sentence(&error.to_string())),
-            // The login page asks for the second factor, too.
+            // The login page also handles a missing second factor.
             Error::Unauthenticated | Error::SecondFactorMissing => Self::unauthenticated(),
             Error::Invalid(errors) => errors.0.into_iter().fold(Self::invalid(), |refused, error| {
                 if refused.errors.contains_key(&error.field) {
@@ -109,17 +109,17 @@ impl From<Error> for Refused {
     }
 }
 
-/// A violation as a page shows it.
+/// Formats a violation for a page.
 pub(crate) fn violation_text(violation: &Violation) -> String {
     quoted(&violation.message)
 }
 
-/// The title "Policy violations" over what does not hold. A reason that is missing is the matter of its field, and is
-/// told there, where the form has one.
+/// Builds the error for policy violations. Violations about a missing reason go to the `reason` field, and the others
+/// become details.
 fn violated(code: u16, violations: Vec<Violation>) -> Refused {
     let (reasons, others): (Vec<_>, Vec<_>) = violations.into_iter().partition(Violation::is_of_reason);
     let says = |violations: Vec<Violation>| violations.iter().map(violation_text).collect::<Vec<_>>();
-    // Each begins with the name of a policy, which keeps its letters.
+    // Don't capitalize the messages, because each starts with a policy's name.
     let missing = says(reasons).join("; ");
     let refused = Refused { details: says(others), ..Refused::new(code, t!(problems.policy_violations)) };
     if missing.is_empty() { refused } else { refused.field("reason", format!("{missing}.")) }

@@ -1,9 +1,9 @@
-//! The browser's entry point: everything interactive is an island in `app`.
+//! The browser's entry point. All interactive parts are islands in `app`.
 
-// Linked for its islands, which register themselves.
+// Link `app` for its islands, which register themselves.
 use app as _;
 
-/// Called by the page's script once the wasm is there.
+/// Hydrates the islands. The page's script calls this once the wasm has loaded.
 #[wasm_bindgen::prelude::wasm_bindgen]
 pub fn hydrate() {
     leptos::mount::hydrate_islands();

@@ -1,6 +1,6 @@
-//! Addresses with a query.
+//! Builds links with a query string.
 
-/// `path` with the parts of the query that are given: filters, cursors.
+/// Appends the query parameters to `path`, skipping missing and empty values.
 pub fn link(path: &str, query: &[(&str, Option<&str>)]) -> String {
     let mut parts = form_urlencoded::Serializer::new(String::new());
     for (name, value) in query {

@@ -14,7 +14,7 @@ use crate::{page, session};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// `/docs`: every page with a sentence about it. `/docs/search?q=…`: the sections that a search finds.
+/// `/docs` lists every page with its summary. `/docs/search?q=…` lists the matching sections.
 #[component]
 pub fn ManualPage() -> impl IntoView {
     let query = page::query("q");
@@ -28,7 +28,7 @@ pub fn ManualPage() -> impl IntoView {
     })
 }
 
-/// `/docs/{name}`: one page.
+/// `/docs/{name}`: one page of the manual.
 #[component]
 pub fn ManualTextPage() -> impl IntoView {
     let name: Option<String> = page::param("name").ok();
@@ -40,7 +40,7 @@ pub fn ManualTextPage() -> impl IntoView {
     }
 }
 
-/// A page in the frame of its reader, or in a plain one for someone who isn't logged in.
+/// Wraps `content` in the app frame, or in the public frame for someone who isn't logged in.
 fn framed(content: impl FnOnce() -> AnyView + Send + 'static) -> impl IntoView {
     Suspend::new(async move {
         let viewer = session::viewer().await;
@@ -55,16 +55,16 @@ fn framed(content: impl FnOnce() -> AnyView + Send + 'static) -> impl IntoView {
     })
 }
 
-/// The search, the contents, and the page beside them. On a phone the contents are on the first page only.
+/// The manual's layout: search box, table of contents and page. Phones show the table of contents only on `/docs`.
 #[component]
 fn Manual(
-    /// The address of the open page.
+    /// The path of the current page.
     #[prop(optional)]
     open: &'static str,
-    /// What was searched for.
+    /// The text in the search box.
     #[prop(optional)]
     searched: String,
-    /// The page.
+    /// The page content.
     children: Children,
 ) -> impl IntoView {
     let groups = groups().map(|(group, pages)| {
@@ -89,13 +89,12 @@ fn Manual(
     }
 }
 
-/// The parts of the contents with their pages.
+/// Returns the groups of the table of contents, each with its pages.
 fn groups() -> impl Iterator<Item = (&'static str, &'static [Page])> {
     let groups = manual::pages().chunk_by(|one, next| one.group == next.group);
     groups.filter_map(|pages| Some((pages.first()?.group, pages)))
 }
 
-/// The way back to the first page.
 fn trail() -> Vec<Crumb> {
     vec![Crumb::new(t!(manual.title), "/docs")]
 }
@@ -141,7 +140,7 @@ fn TextPage(page: &'static Page) -> impl IntoView {
             <PageHeader title=page.heading() breadcrumb=trail() />
         </div>
         {parts}
-        // One set of words serves all its copy buttons.
+        // All copy buttons in the article share these labels.
         <article
             class="manual-text"
             data-says-copied=t!(controls.copied)

@@ -1,4 +1,4 @@
-//! Everyone of the organization, for pages that offer people to choose from.
+//! Loads all members of the organization, for pages with a member picker.
 
 use governance::wire::directory::MemberView;
 use service::page::Seek;
@@ -6,7 +6,7 @@ use service::{Caller, System, directory};
 
 use crate::Refused;
 
-/// Every member by name, active or not.
+/// Returns all members, including inactive ones, sorted by name.
 pub async fn everyone(system: &System, caller: &Caller) -> Result<Vec<MemberView>, Refused> {
     let mut everyone = Vec::new();
     let mut seek = Seek::first();

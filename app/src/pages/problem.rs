@@ -1,4 +1,4 @@
-//! The pages for when something cannot be shown: each says what to do next.
+//! Error pages. Each one says what to do next.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -10,10 +10,10 @@ use crate::components::shell::BareFrame;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton, Variant};
 use crate::{Refused, page, session};
 
-/// A refusal as a page, to stand in either frame.
+/// An error page, which fits in both the app frame and the logged-out frame.
 #[component]
 pub fn Problem(
-    /// What to show. The caller sets the status of the response.
+    /// The error to show. The caller sets the response status.
     refused: Refused,
 ) -> impl IntoView {
     let (icon, title, next) = told(refused.status);
@@ -40,7 +40,7 @@ pub fn Problem(
     }
 }
 
-/// The icon, the title and the next step of a status.
+/// Returns the icon, title and next step for an HTTP status.
 fn told(status: u16) -> (Glyph, &'static str, &'static str) {
     match status {
         401 => (Glyph::Lock, t!(problems.logged_out_title), t!(problems.logged_out_next)),
@@ -53,7 +53,7 @@ fn told(status: u16) -> (Glyph, &'static str, &'static str) {
     }
 }
 
-/// The page for an address that nothing stands at: inside for those who are signed in.
+/// The 404 page. Logged-in members see it in the app frame.
 #[component]
 pub fn NotFound() -> impl IntoView {
     Suspend::new(async {

@@ -1,4 +1,4 @@
-//! The change that the reader just asked for and that waits for approval.
+//! Loads the approval request for a change that the viewer just submitted.
 
 use governance::ids::RequestId;
 use governance::wire::requests::RequestView;
@@ -6,10 +6,7 @@ use service::{Caller, System, requests};
 
 use crate::{Refused, page};
 
-/// The request that `?waits=…` names.
-///
-/// # Errors
-/// 404 where the organization has none with this id.
+/// Returns the request whose id is in `?waits=…`, or `None` without a valid id.
 pub async fn waiting(system: &System, caller: &Caller) -> Result<Option<RequestView>, Refused> {
     match page::query("waits").and_then(|id| id.parse::<RequestId>().ok()) {
         Some(request) => Ok(Some(requests::show(system, caller, request).await?)),

@@ -1,4 +1,4 @@
-//! The organization's own actions.
+//! Server functions for custom actions.
 
 use governance::action::{Action, ActionBody, CustomKey, ready_made};
 use leptos::prelude::*;
@@ -11,7 +11,7 @@ use crate::kit::form_answer::html;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// What the form of an action posts, all of it text.
+/// The fields of the action form, as submitted text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct ActionForm {
@@ -23,16 +23,15 @@ pub struct ActionForm {
     pub targets: Vec<String>,
     #[serde(rename = "type")]
     pub kind: String,
-    /// `true` where its box is ticked.
+    /// `"true"` if the checkbox is checked.
     pub blocked_by_freeze: String,
-    /// `true` where its box is ticked.
+    /// `"true"` if the checkbox is checked.
     pub replaces_older: String,
     /// A JSON Schema, if any.
     pub payload_schema: String,
 }
 
 impl ActionForm {
-    /// The action that is meant, without its schema.
     fn body(self) -> ActionBody {
         ActionBody {
             key: self.key,
@@ -48,10 +47,7 @@ impl ActionForm {
         }
     }
 
-    /// The whole action.
-    ///
-    /// # Errors
-    /// The fields `targets` and `payloadSchema`, where they say nothing that the rules could check.
+    /// Converts the form to an action with its payload schema. Fails if no target is selected or the schema isn't JSON.
     fn whole(self) -> Result<ActionBody, Refused> {
         let schema = self.payload_schema.trim();
         let schema =
@@ -68,10 +64,7 @@ impl ActionForm {
     }
 }
 
-/// Defines an action.
-///
-/// # Errors
-/// 422 with the fields of [`ActionForm`]; 403 without `policies.manage`.
+/// Creates a custom action.
 #[server(endpoint = "actions/create")]
 pub async fn create_action(#[server(flatten)] action: ActionForm) -> Result<(), Refused> {
     let action = actions::create(&system()?, &caller().await?, &action.whole()?).await?;
@@ -79,10 +72,7 @@ pub async fn create_action(#[server(flatten)] action: ActionForm) -> Result<(), 
     Ok(())
 }
 
-/// Defines a ready-made action as it is.
-///
-/// # Errors
-/// 404 where there is none with this key; 422 where its key is taken; 403 without `policies.manage`.
+/// Creates a custom action from the ready-made definition with this key.
 #[server(endpoint = "actions/switch-on")]
 pub async fn switch_on_action(key: String) -> Result<(), Refused> {
     let ready = ready_made().into_iter().find(|ready| ready.action.key() == key).ok_or_else(Refused::not_found)?;
@@ -95,10 +85,8 @@ pub async fn switch_on_action(key: String) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Changes all of an action but its key.
-///
-/// # Errors
-/// As for creating one; 404; 409 where requests could get around a policy or a freeze.
+/// Updates everything about an action except its key. Fails with 409 if the change would let requests bypass a policy
+/// or a freeze.
 #[server(endpoint = "actions/update")]
 pub async fn update_action(#[server(flatten)] action: ActionForm) -> Result<(), Refused> {
     let key = own(&action.key)?;
@@ -107,10 +95,7 @@ pub async fn update_action(#[server(flatten)] action: ActionForm) -> Result<(), 
     Ok(())
 }
 
-/// Archives an action.
-///
-/// # Errors
-/// 404; 403 without `policies.manage`; 409 while a policy names it.
+/// Archives an action. Fails with 409 while a policy refers to it.
 #[server(endpoint = "actions/archive")]
 pub async fn archive_action(id: String) -> Result<(), Refused> {
     let action = actions::archive(&system()?, &caller().await?, own(&id)?).await?;
@@ -119,9 +104,6 @@ pub async fn archive_action(id: String) -> Result<(), Refused> {
 }
 
 /// Makes an archived action available again.
-///
-/// # Errors
-/// 404; 403 without `policies.manage`.
 #[server(endpoint = "actions/restore")]
 pub async fn restore_action(id: String) -> Result<(), Refused> {
     let action = actions::restore(&system()?, &caller().await?, own(&id)?).await?;
@@ -129,16 +111,13 @@ pub async fn restore_action(id: String) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Draws how requests for the action in the form would read. Nothing is written.
-///
-/// # Errors
-/// None but those of any form.
+/// Renders an example request headline for the action in the form. Saves nothing.
 #[server(endpoint = "actions/headline")]
 pub async fn show_headline(#[server(flatten)] action: ActionForm) -> Result<String, Refused> {
     Ok(html(move || view! { <HeadlineExample action=action.body() /> }))
 }
 
-/// The key of an action that the organization defined itself.
+/// Parses the key of a custom action. Fails with 404 for any other key.
 fn own(key: &str) -> Result<CustomKey, Refused> {
     match key.parse() {
         Ok(Action::Custom(key)) => Ok(key),

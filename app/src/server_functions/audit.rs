@@ -1,4 +1,4 @@
-//! The audit log.
+//! Verifies the audit log on demand.
 
 use governance::wire::audit::VerificationStatus;
 use leptos::prelude::*;
@@ -6,10 +6,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Verifies the log now.
-///
-/// # Errors
-/// 403 without `audit.read`.
+/// Verifies the audit log now, and redirects to the audit page.
 #[server(endpoint = "audit/verify")]
 pub async fn verify_log() -> Result<(), Refused> {
     let known = service::audit::verify(&system()?, &caller().await?).await?;

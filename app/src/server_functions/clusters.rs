@@ -1,4 +1,4 @@
-//! Clusters.
+//! Server functions that create, update and delete clusters.
 
 use governance::ids::ClusterId;
 use governance::labels::typed_labels;
@@ -10,10 +10,7 @@ use service::directory::clusters;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Creates a cluster that hosts nothing yet. Its labels and other names come one per line.
-///
-/// # Errors
-/// 422 with the fields `name`, `slug`, `environment`, `labels`, `aliases`; 403 without `resources.manage`.
+/// Creates a cluster. `labels` and `aliases` have one entry per line. `once` is the form's idempotency key.
 #[server(endpoint = "clusters/create")]
 pub async fn create_cluster(
     #[server(default)] name: String,
@@ -30,11 +27,10 @@ pub async fn create_cluster(
     Ok(())
 }
 
-/// Changes a cluster's name, slug, the environment that it counts as, and labels and other names, one per line.
+/// Updates a cluster. `labels` and `aliases` have one entry per line.
 ///
-/// # Errors
-/// As for creating one; 404; 403 without `policies.manage` where labels or the environment change and a binding holds; 409
-/// where something would leave a guarded policy.
+/// If a binding applies to the cluster, changing its labels or environment needs `policies.manage`. Fails with 409 if
+/// the change would take a resource out of a guarded policy.
 #[server(endpoint = "clusters/update")]
 pub async fn update_cluster(
     id: ClusterId,
@@ -51,11 +47,8 @@ pub async fn update_cluster(
     Ok(())
 }
 
-/// Deletes a cluster that hosts no environment, and ends its bindings.
-///
-/// # Errors
-/// 404; 409 while it hosts environments; 403 without `resources.manage`, and without `policies.manage` where a
-/// binding holds.
+/// Deletes a cluster and its bindings. Needs `policies.manage` if a binding applies to it. Fails with 409 while it
+/// hosts environments.
 #[server(endpoint = "clusters/delete")]
 pub async fn delete_cluster(id: ClusterId) -> Result<(), Refused> {
     service::directory::clusters::delete(&system()?, &caller().await?, id).await?;
@@ -63,7 +56,6 @@ pub async fn delete_cluster(id: ClusterId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// A cluster as its form describes it.
 fn body(name: String, slug: String, environment: String, labels: &str, aliases: &str) -> ClusterBody {
     let aliases = Some(aliases.lines().map(str::to_owned).collect());
     ClusterBody { slug, name, environment: Some(environment), aliases, labels: Some(typed_labels(labels)) }

@@ -1,4 +1,4 @@
-//! Letting someone else approve for a while.
+//! Server functions for delegations, which let another member approve on someone's behalf for a while.
 
 use chrono::NaiveDate;
 use governance::FieldErrors;
@@ -10,10 +10,7 @@ use service::{Error, Idempotency, delegations};
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Lets a member approve for the reader on these days.
-///
-/// # Errors
-/// 422 with the fields `delegate`, `firstDay`, `lastDay`, `note`.
+/// Lets `delegate` approve for the viewer from `first_day` through `last_day`. `once` is the form's idempotency key.
 #[server(endpoint = "delegations/create")]
 pub async fn create_delegation(
     #[server(default)] delegate: String,
@@ -47,10 +44,8 @@ pub async fn create_delegation(
     Ok(())
 }
 
-/// Ends a delegation. Leads back to the page of `member`, or to the reader's account.
-///
-/// # Errors
-/// 404, also for one that has ended; 403 for others than the two people, without `members.manage`.
+/// Ends a delegation, and redirects to the page of `member` or else to the viewer's account. Anyone other than the
+/// delegator and the delegate needs `members.manage`.
 #[server(endpoint = "delegations/end")]
 pub async fn end_delegation(id: DelegationId, #[server(default)] member: Option<MemberId>) -> Result<(), Refused> {
     delegations::end(&system()?, &caller().await?, id).await?;

@@ -1,4 +1,4 @@
-//! How mail stands.
+//! Server functions that send a test email and retry failed emails.
 
 use leptos::prelude::*;
 use uuid::Uuid;
@@ -6,13 +6,9 @@ use uuid::Uuid;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Where it is looked at.
 const PAGE: &str = "/settings/email";
 
-/// Puts a test on its way to the reader.
-///
-/// # Errors
-/// 409 where no mail server is configured; 403 without `organization.manage`.
+/// Queues a test email to the viewer.
 #[server(endpoint = "email/test")]
 pub async fn test_mail() -> Result<(), Refused> {
     service::mail::test(&system()?, &caller().await?).await?;
@@ -21,10 +17,7 @@ pub async fn test_mail() -> Result<(), Refused> {
     Ok(())
 }
 
-/// Sends one mail that was given up again, or without `id` all of them.
-///
-/// # Errors
-/// 404; 409 where no mail server is configured; 403 without `organization.manage`.
+/// Retries the failed email `id`, or all failed emails if `id` is `None`.
 #[server(endpoint = "email/retry")]
 pub async fn retry_mails(#[server(default)] id: Option<Uuid>) -> Result<(), Refused> {
     let retried = service::mail::retry(&system()?, &caller().await?, id).await?;

@@ -1,4 +1,4 @@
-//! Environments, and freezing them.
+//! Server functions that create, update, freeze and delete environments.
 
 use governance::ids::EnvironmentId;
 use governance::labels::typed_labels;
@@ -11,10 +11,7 @@ use service::requests::gated;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Creates an environment of a project. Its labels and other names come one per line.
-///
-/// # Errors
-/// 422 with the fields `name`, `cluster`, `labels` and `aliases`; 403 without `resources.manage`.
+/// Creates an environment. `labels` and `aliases` have one entry per line. `once` is the form's idempotency key.
 #[server(endpoint = "environments/create")]
 pub async fn create_environment(
     project: String,
@@ -32,11 +29,11 @@ pub async fn create_environment(
     Ok(())
 }
 
-/// Changes an environment's name, labels and other names (one per line), and the cluster that hosts it; no cluster takes
-/// it off its cluster.
+/// Updates an environment. `labels` and `aliases` have one entry per line. An empty `cluster` detaches it from its
+/// cluster.
 ///
-/// # Errors
-/// As for creating one; 404; 403 without `policies.manage` where a binding holds; 409 where it would leave a guarded policy.
+/// Needs `policies.manage` if a binding applies to the environment. Fails with 409 if the change would take it out of a
+/// guarded policy.
 #[server(endpoint = "environments/update")]
 pub async fn update_environment(
     id: EnvironmentId,
@@ -46,7 +43,7 @@ pub async fn update_environment(
     #[server(default)] aliases: String,
     #[server(default)] confirmed: String,
 ) -> Result<(), Refused> {
-    // An environment stays in its project.
+    // An environment can't move to another project, so the project stays empty.
     let body = body(String::new(), name, cluster, &labels, &aliases);
     let saved = environments::update_confirmed(&system()?, &caller().await?, id, body, confirmed.parse().ok()).await?;
     form::done(
@@ -56,17 +53,14 @@ pub async fn update_environment(
     Ok(())
 }
 
-/// A warning for each policy for production that doesn't know this name.
+/// Returns a warning for each production policy that doesn't cover an environment with this name.
 async fn gaps(name: &str) -> Result<String, Refused> {
     let policies = service::policies::not_covering(&system()?, &caller().await?, name).await?;
     let says = |policy: String| t!(environments.not_covered, policy, name);
     Ok(policies.into_iter().map(says).collect())
 }
 
-/// Freezes an environment: at once where no policy gates it, otherwise as soon as the request for it is approved.
-///
-/// # Errors
-/// 404; 409 where it is so already; 422 `policy violations`; 403 without `resources.manage`.
+/// Freezes an environment immediately, or after approval if a policy requires it.
 #[server(endpoint = "environments/freeze")]
 pub async fn freeze_environment(id: EnvironmentId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = gated::freeze(&system()?, &caller().await?, id, &reason).await?;
@@ -74,10 +68,7 @@ pub async fn freeze_environment(id: EnvironmentId, #[server(default)] reason: St
     Ok(())
 }
 
-/// Unfreezes an environment, in the same way as it is frozen.
-///
-/// # Errors
-/// 404; 409 where it is so already; 422 `policy violations`; 403 without `resources.manage`.
+/// Unfreezes an environment immediately, or after approval if a policy requires it.
 #[server(endpoint = "environments/unfreeze")]
 pub async fn unfreeze_environment(id: EnvironmentId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = gated::unfreeze(&system()?, &caller().await?, id, &reason).await?;
@@ -85,10 +76,8 @@ pub async fn unfreeze_environment(id: EnvironmentId, #[server(default)] reason: 
     Ok(())
 }
 
-/// Deletes an environment and ends its bindings.
-///
-/// # Errors
-/// 404; 409 while it is frozen; 403 without `resources.manage`, and without `policies.manage` where a binding holds.
+/// Deletes an environment and its bindings. Needs `policies.manage` if a binding applies to it. Fails with 409 while
+/// it's frozen.
 #[server(endpoint = "environments/delete")]
 pub async fn delete_environment(id: EnvironmentId) -> Result<(), Refused> {
     let (system, caller) = (system()?, caller().await?);
@@ -98,7 +87,6 @@ pub async fn delete_environment(id: EnvironmentId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// An environment as its form describes it.
 fn body(project: String, name: String, cluster: String, labels: &str, aliases: &str) -> EnvironmentBody {
     let aliases = Some(aliases.lines().map(str::to_owned).collect());
     EnvironmentBody { project, name, cluster: Some(cluster), aliases, labels: Some(typed_labels(labels)) }

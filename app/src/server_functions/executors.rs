@@ -1,4 +1,4 @@
-//! Executors.
+//! Server functions for executors, the webhooks that run approved requests.
 
 use governance::ids::ExecutorId;
 use governance::wire::executors::{ExecutorBody, ExecutorChange, ExecutorView};
@@ -9,10 +9,7 @@ use service::Idempotency;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Makes an executor for a project or a cluster, whose page shows its secret once.
-///
-/// # Errors
-/// 422 with the fields `project`, `cluster`, `url`, `actions`, `timeLimitMinutes`; 403 without `resources.manage`.
+/// Creates an executor for a project or cluster, and shows its secret one time. `once` is the form's idempotency key.
 #[server(endpoint = "executors/create")]
 pub async fn create_executor(
     #[server(default)] project: String,
@@ -47,10 +44,7 @@ pub async fn create_executor(
     Ok(())
 }
 
-/// Changes address, actions and time limit, and whether it carries anything out.
-///
-/// # Errors
-/// As for creating one; 404.
+/// Updates an executor's URL, actions and time limit, and enables or disables it.
 #[server(endpoint = "executors/update")]
 pub async fn update_executor(
     id: ExecutorId,
@@ -67,10 +61,8 @@ pub async fn update_executor(
     Ok(())
 }
 
-/// Gives an executor a new secret, which its page shows once. The previous one signs, too, for some hours.
-///
-/// # Errors
-/// 422 with the field `keepPreviousHours`; 404; 403 without `resources.manage`.
+/// Rotates an executor's secret. The next page shows the new secret once. Calls are also signed with the previous
+/// secret for `keep_previous_hours`.
 #[server(endpoint = "executors/rotate")]
 pub async fn rotate_executor_secret(
     id: ExecutorId,
@@ -85,10 +77,7 @@ pub async fn rotate_executor_secret(
     Ok(())
 }
 
-/// Removes an executor, so that callers carry out what is approved again.
-///
-/// # Errors
-/// 404; 403 without `resources.manage`.
+/// Deletes an executor, so that requesters run their approved requests themselves again.
 #[server(endpoint = "executors/delete")]
 pub async fn delete_executor(id: ExecutorId) -> Result<(), Refused> {
     let page = page_of(&found(id).await?);
@@ -97,7 +86,7 @@ pub async fn delete_executor(id: ExecutorId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Where an executor is looked at: the page of its project or cluster.
+/// Returns the settings URL of the executor's project or cluster.
 fn page_of(executor: &ExecutorView) -> String {
     match (&executor.project, &executor.cluster) {
         (Some(project), _) => format!("/settings/projects/{}", project.id),
@@ -110,7 +99,7 @@ async fn found(id: ExecutorId) -> Result<ExecutorView, Refused> {
     Ok(service::executors::show(&system()?, &caller().await?, id).await?)
 }
 
-/// A number of minutes as it was typed. One that is none becomes one that is refused beside its field.
+/// Parses minutes. Unparsable text becomes 0, so that validation reports the field.
 fn minutes(text: &str) -> u32 {
     form::number(text, 0).unwrap_or_default()
 }

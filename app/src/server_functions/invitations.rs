@@ -1,4 +1,4 @@
-//! Invitations: made, taken back, accepted.
+//! Server functions that create, revoke and accept invitations.
 
 use governance::ids::InvitationId;
 use governance::wire::directory::{AcceptBody, InvitationBody};
@@ -9,11 +9,8 @@ use service::{Error, Idempotency};
 use crate::session::{caller, sign_in, system};
 use crate::{Refused, form};
 
-/// Makes an invitation, whose one-time address the next page shows once.
-///
-/// # Errors
-/// 422 with the fields `email`, `teams`, `orgRoles`; 403 without `members.manage` or a permission that a role would
-/// grant.
+/// Creates an invitation, whose link appears only on the next page. The viewer must have every permission that the org
+/// roles would grant. `once` is the form's idempotency key.
 #[server(endpoint = "invitations/create")]
 pub async fn invite_member(
     #[server(default)] email: String,
@@ -31,10 +28,7 @@ pub async fn invite_member(
     Ok(())
 }
 
-/// Makes the address of an invitation worthless.
-///
-/// # Errors
-/// 404 where it was used or revoked already; 403 without `members.manage`.
+/// Revokes an invitation, so that its link stops working.
 #[server(endpoint = "invitations/revoke")]
 pub async fn revoke_invitation(id: InvitationId) -> Result<(), Refused> {
     service::accounts::invitations::revoke(&system()?, &caller().await?, id).await?;
@@ -42,10 +36,7 @@ pub async fn revoke_invitation(id: InvitationId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Joins with a new account, or with the one that the address has, and signs in.
-///
-/// # Errors
-/// 422 with the fields `name` and `password`; 404 where the invitation cannot be used, or no longer; 429.
+/// Accepts an invitation and logs in. Uses the invited email address's account, or creates one.
 #[server(endpoint = "invitations/accept")]
 pub async fn accept_invitation(
     secret: String,

@@ -1,4 +1,4 @@
-//! Members: their teams, their org roles, whether they are active, and a way back into their account.
+//! Server functions that update, deactivate and erase members, resolve duplicates and create password reset links.
 
 use governance::ids::MemberId;
 use governance::payload::Digest;
@@ -11,11 +11,11 @@ use service::directory::{duplicates, erasure, members};
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Changes a member; teams and org roles are whole lists of ids.
+/// Updates a member. `teams` and `org_roles` are complete lists of ids. The viewer must have every permission that the
+/// org roles would grant.
 ///
-/// # Errors
-/// 422 with the fields `name`, `teams`, `orgRoles`; 403 without `members.manage` or a permission that a role would
-/// grant; 409 where no active owner would be left, and with what it would make impossible, unless confirmed.
+/// Fails with 409 if no active owner would remain, or if the change would block approvals and its impact isn't
+/// `confirmed`.
 #[server(endpoint = "members/update")]
 pub async fn update_member(
     id: MemberId,
@@ -32,11 +32,9 @@ pub async fn update_member(
     Ok(())
 }
 
-/// Shuts a member out of the organization; their approvals stop counting.
+/// Deactivates a member, whose approvals then stop counting. Only an owner can deactivate an owner.
 ///
-/// # Errors
-/// 404; 403 without `members.manage`, or for an owner by somebody who is none; 409 for the last owner, and with what
-/// it would make impossible, unless confirmed.
+/// Fails with 409 for the last owner, or if the change would block approvals and its impact isn't `confirmed`.
 #[server(endpoint = "members/deactivate")]
 pub async fn deactivate_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
     let body = MemberBody { active: Some(false), ..MemberBody::default() };
@@ -45,10 +43,8 @@ pub async fn deactivate_member(id: MemberId, #[server(default)] confirmed: Optio
     Ok(())
 }
 
-/// Lets a deactivated member in again, with the teams and org roles that they have.
-///
-/// # Errors
-/// 404; 403 without `members.manage` or a permission that the member would get back.
+/// Reactivates a member with their teams and org roles. The viewer must have every permission that the member gets
+/// back.
 #[server(endpoint = "members/reactivate")]
 pub async fn reactivate_member(id: MemberId) -> Result<(), Refused> {
     let body = MemberBody { active: Some(true), ..MemberBody::default() };
@@ -57,10 +53,8 @@ pub async fn reactivate_member(id: MemberId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Makes a duplicate the member who counts, and deactivates the other.
-///
-/// # Errors
-/// As for deactivating; 409 for a member who is no duplicate, and where the provider deactivated the person.
+/// Keeps the duplicate `id`, and deactivates the member that it duplicates. Fails with 409 if the identity provider
+/// deactivated the person.
 #[server(endpoint = "members/keep")]
 pub async fn keep_member(id: MemberId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
     let member = duplicates::keep(&system()?, &caller().await?, id, confirmed).await?;
@@ -68,10 +62,8 @@ pub async fn keep_member(id: MemberId, #[server(default)] confirmed: Option<Dige
     Ok(())
 }
 
-/// Marks a duplicate as a person of their own.
-///
-/// # Errors
-/// 404; 403 without `members.manage`; 409 while a provider knows both members by one address.
+/// Marks a duplicate as a different person. Fails with 409 while an identity provider has the same email address for
+/// both members.
 #[server(endpoint = "members/separate")]
 pub async fn separate_member(id: MemberId) -> Result<(), Refused> {
     let member = duplicates::separate(&system()?, &caller().await?, id).await?;
@@ -79,11 +71,10 @@ pub async fn separate_member(id: MemberId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Makes a one-time link with which a member chooses a new password. The next page shows it once.
+/// Creates a one-time password reset link for a member. The next page shows it once.
 ///
-/// # Errors
-/// 404; 403 without `members.manage` or a permission that the member has, and for an owner by somebody who is none; 409 for
-/// oneself, for somebody deactivated, and where the login belongs to another organization, too.
+/// The viewer must have all of the member's permissions, and only an owner can create a link for an owner. Fails with
+/// 409 for the viewer's own account, a deactivated member, or a login that also belongs to another organization.
 #[server(endpoint = "members/create-password-link")]
 pub async fn create_password_link(id: MemberId) -> Result<(), Refused> {
     let link = recovery::link_for(&system()?, &caller().await?, id).await?;
@@ -91,11 +82,8 @@ pub async fn create_password_link(id: MemberId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Erases the personal data of a deactivated member, for good.
-///
-/// # Errors
-/// 404; 422 with the fields `memberName` and `reason`; 403 for who is no owner; 409 for an active member, one who is erased
-/// already, and where the audit log can't be signed.
+/// Permanently erases a deactivated member's personal data. With `texts`, also erases the reasons and comments that
+/// they wrote. Only owners can do this. Fails with 409 if the audit log can't be signed.
 #[server(endpoint = "members/erase")]
 pub async fn erase_member(
     id: MemberId,

@@ -1,6 +1,6 @@
-//! The server functions that forms and scripts post to, by noun. All are `POST /forms/<noun>/<verb>`,
-//! return `Result<_, Refused>`, and end with [`crate::form::done`]. Each names its `endpoint`, so the address stays the
-//! same when a function or module gets another name.
+//! The server functions that forms and scripts post to, grouped by resource. All are `POST /forms/<noun>/<verb>`,
+//! return `Result<_, AppError>`, and end with [`crate::form::done`]. Each sets its `endpoint`, so renaming a function
+//! or module doesn't change its URL.
 
 #[cfg(feature = "ssr")]
 pub mod accounts;

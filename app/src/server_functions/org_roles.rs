@@ -1,4 +1,4 @@
-//! Org roles and their permissions.
+//! Server functions that create, update and delete org roles.
 
 use governance::ids::OrgRoleId;
 use governance::payload::Digest;
@@ -10,11 +10,7 @@ use service::directory::org_roles;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Creates an org role that carries these permissions.
-///
-/// # Errors
-/// 422 with the fields `name` and `permissions`; 403 without `organization.manage` or a permission that the role
-/// would carry.
+/// Creates an org role. The viewer must have every permission that it grants. `once` is the form's idempotency key.
 #[server(endpoint = "org-roles/create")]
 pub async fn create_org_role(
     #[server(default)] name: String,
@@ -28,11 +24,10 @@ pub async fn create_org_role(
     Ok(())
 }
 
-/// Changes an org role's name and its whole list of permissions.
+/// Updates an org role's name and replaces its permissions.
 ///
-/// # Errors
-/// As for creating one; 404; 409 for what a built-in role keeps, and with what it would make impossible, unless
-/// confirmed.
+/// Fails with 409 for the fixed parts of a built-in role, or if the change would block approvals and its impact isn't
+/// `confirmed`.
 #[server(endpoint = "org-roles/update")]
 pub async fn update_org_role(
     id: OrgRoleId,
@@ -46,10 +41,7 @@ pub async fn update_org_role(
     Ok(())
 }
 
-/// Deletes an org role that nobody holds.
-///
-/// # Errors
-/// 404; 409 while somebody holds it, and for a built-in one; 403 without `organization.manage`.
+/// Deletes an org role. Fails with 409 if it's built in or a member has it.
 #[server(endpoint = "org-roles/delete")]
 pub async fn delete_org_role(id: OrgRoleId) -> Result<(), Refused> {
     service::directory::org_roles::delete(&system()?, &caller().await?, id).await?;

@@ -1,4 +1,4 @@
-//! The organization.
+//! Server functions for the organization's settings.
 
 use governance::Superseding;
 use governance::wire::directory::OrganizationBody;
@@ -8,10 +8,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Changes name, time zone, time limits, what newer requests do, and whether members need a second factor.
-///
-/// # Errors
-/// 422 with the fields `name`, `timezone`, `requestTtlHours`, `approvalTtlHours`; 403 without `organization.manage`.
+/// Updates the name, time zone, time limits, superseding behavior and second factor requirement.
 #[server(endpoint = "organization/update")]
 pub async fn update_organization(
     #[server(default)] name: String,
@@ -27,7 +24,7 @@ pub async fn update_organization(
     #[server(rename = "requireSecondFactor")]
     require_second_factor: String,
 ) -> Result<(), Refused> {
-    // A number that is none becomes one that is refused beside its field.
+    // Map unparsable hours to an invalid value, so that validation reports the field.
     let hours = |text: &str| text.trim().parse().unwrap_or(0);
     let body = OrganizationBody {
         name,
@@ -42,24 +39,21 @@ pub async fn update_organization(
     Ok(())
 }
 
-/// Sets after how many months payloads are removed.
-///
-/// # Errors
-/// 422 with the field `payloadMonths`; 403 without `organization.manage`.
+/// Sets the number of months after which payloads are purged.
 #[server(endpoint = "organization/set-retention")]
 pub async fn set_retention(
     #[server(default)]
     #[server(rename = "payloadMonths")]
     payload_months: String,
 ) -> Result<(), Refused> {
-    // What is no number is refused beside its field, and so is nothing: it must not mean forever.
+    // Map empty or unparsable input to an invalid value. It must not be taken to mean "keep forever".
     let payload_months = payload_months.trim().parse().unwrap_or(u32::MAX);
     service::retention::change(&system()?, &caller().await?, Retention { payload_months }).await?;
     form::done("/settings/organization", t!(organization.retention_saved));
     Ok(())
 }
 
-/// Turns summaries of payloads in emails and chat messages on or off.
+/// Turns payload summaries in emails and chat messages on or off.
 #[server(endpoint = "organization/set-messages")]
 pub async fn set_message_settings(
     #[server(default)]

@@ -1,4 +1,4 @@
-//! Projects.
+//! Server functions that create, update and delete projects.
 
 use governance::ids::ProjectId;
 use governance::wire::directory::ProjectBody;
@@ -10,10 +10,7 @@ use service::directory::projects;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Creates a project without environments. Its other names come one per line.
-///
-/// # Errors
-/// 422 with the fields `name`, `slug` and `aliases`; 403 without `resources.manage`.
+/// Creates a project without environments. `aliases` has one entry per line. `once` is the form's idempotency key.
 #[server(endpoint = "projects/create")]
 pub async fn create_project(
     #[server(default)] name: String,
@@ -29,10 +26,7 @@ pub async fn create_project(
     Ok(())
 }
 
-/// Changes a project's name, slug and other names, one per line.
-///
-/// # Errors
-/// As for creating one; 404.
+/// Updates a project. `aliases` has one entry per line.
 #[server(endpoint = "projects/update")]
 pub async fn update_project(
     id: ProjectId,
@@ -46,11 +40,7 @@ pub async fn update_project(
     Ok(())
 }
 
-/// Deletes a project with its environments and bindings: at once where no policy gates it, otherwise as soon as the
-/// request for it is approved.
-///
-/// # Errors
-/// 404; 422 `policy violations`; 403 without `resources.manage`.
+/// Deletes a project with its environments and bindings, immediately or after approval if a policy requires it.
 #[server(endpoint = "projects/delete")]
 pub async fn delete_project(id: ProjectId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = service::requests::gated::delete_project(&system()?, &caller().await?, id, &reason).await?;
@@ -61,7 +51,6 @@ pub async fn delete_project(id: ProjectId, #[server(default)] reason: String) ->
     Ok(())
 }
 
-/// A project as its form describes it.
 fn body(name: String, slug: String, aliases: &str) -> ProjectBody {
     ProjectBody { slug, name, aliases: Some(aliases.lines().map(str::to_owned).collect()) }
 }

@@ -1,4 +1,4 @@
-//! Service accounts, their API tokens, and the pipelines that they trust.
+//! Server functions for service accounts, their API tokens and their trusted pipelines.
 
 use governance::CodeHost;
 use governance::ids::MemberId;
@@ -16,11 +16,8 @@ fn page_of(id: impl std::fmt::Display) -> String {
     format!("/settings/service-accounts/{id}")
 }
 
-/// Creates a service account.
-///
-/// # Errors
-/// 422 with the fields `name`, `team`, `scopes`; 403 without `members.manage` and `tokens.manage`, or what the scopes
-/// allow.
+/// Creates a service account. The viewer must have every permission that its scopes allow. `once` is the form's
+/// idempotency key.
 #[server(endpoint = "service-accounts/create")]
 pub async fn create_service_account(
     #[server(default)] name: String,
@@ -35,10 +32,7 @@ pub async fn create_service_account(
     Ok(())
 }
 
-/// Changes a service account, whose tokens follow.
-///
-/// # Errors
-/// As for creating one; 404.
+/// Updates a service account. The changes also apply to its tokens.
 #[server(endpoint = "service-accounts/update")]
 pub async fn update_service_account(
     id: MemberId,
@@ -53,11 +47,7 @@ pub async fn update_service_account(
     Ok(())
 }
 
-/// Lets a service account trust the jobs of a pipeline.
-///
-/// # Errors
-/// 422 with the fields `repository`, `branch`, `environment`, `issuer`; 403 as for creating one; 404; 409 where it's
-/// inactive.
+/// Adds a trusted pipeline, whose jobs can then act as the service account.
 #[server(endpoint = "service-accounts/trust-pipeline")]
 pub async fn trust_pipeline(
     id: MemberId,
@@ -85,10 +75,7 @@ pub async fn trust_pipeline(
     Ok(())
 }
 
-/// Resets the id of a name at GitHub or GitLab.
-///
-/// # Errors
-/// 404; 403 without `members.manage` and `tokens.manage`.
+/// Resets the id that is stored for a GitHub or GitLab name.
 #[server(endpoint = "service-accounts/reset-id")]
 pub async fn reset_code_host_id(id: Uuid) -> Result<(), Refused> {
     let old = code_host_ids::reset(&system()?, &caller().await?, id).await?;
@@ -96,10 +83,7 @@ pub async fn reset_code_host_id(id: Uuid) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Creates an API token of a service account, whose secret its page shows once.
-///
-/// # Errors
-/// 422 with the fields `name`, `expiresInDays`; 403 as for creating one; 404; 409 where it's inactive.
+/// Creates an API token for a service account. The next page shows its secret once.
 #[server(endpoint = "service-accounts/issue-token")]
 pub async fn issue_account_token(
     id: MemberId,

@@ -1,4 +1,4 @@
-//! Who can join by single sign-on, what the groups of providers give, and tokens for SCIM.
+//! Server functions for single sign-on: join rules, group mappings and SCIM tokens.
 
 use governance::payload::Digest;
 use governance::wire::single_sign_on::{GroupBody, JoiningBody, ScimBody, SignOnBody};
@@ -11,11 +11,8 @@ use crate::{Refused, form};
 
 const PAGE: &str = "/settings/single-sign-on";
 
-/// Lets people of a domain or a group join by themselves.
-///
-/// # Errors
-/// 422 with the fields `provider`, `domain`, `group`, `orgRole`; 403 without `organization.manage`, `members.manage` or a
-/// permission that the org role would give.
+/// Adds a rule that lets people from a domain or group join without an invitation. The viewer must have every
+/// permission of the org role.
 #[server(endpoint = "single-sign-on/allow")]
 pub async fn allow_joining(
     #[server(default)] provider: String,
@@ -37,10 +34,7 @@ pub async fn allow_joining(
     Ok(())
 }
 
-/// Ends a rule by which people join. Who joined by it stays.
-///
-/// # Errors
-/// 403 without `organization.manage` or `members.manage`.
+/// Removes a join rule. Members who joined through it stay.
 #[server(endpoint = "single-sign-on/disallow")]
 pub async fn disallow_joining(
     #[server(default)] id: String,
@@ -55,11 +49,10 @@ pub async fn disallow_joining(
     Ok(())
 }
 
-/// Gives everyone in a group teams and org roles, in the place of what it gave before.
+/// Maps a provider's group to teams and org roles, replacing any earlier mapping. The viewer must have every permission
+/// of the org roles.
 ///
-/// # Errors
-/// 422 with the fields `provider`, `group`, `teams`, `orgRoles`; 403 without `organization.manage`, `members.manage` or a
-/// permission that an org role would give; 409 with whom it moves and what that makes impossible, unless confirmed.
+/// Fails with 409 and the impact on members and approvals, unless that is `confirmed`.
 #[server(endpoint = "single-sign-on/map")]
 pub async fn map_group(
     #[server(default)] provider: String,
@@ -82,11 +75,9 @@ pub async fn map_group(
     Ok(())
 }
 
-/// Ends what a group gives. Its people keep their teams and org roles, which can be changed by hand from then on.
+/// Removes a group mapping. The group's members keep their teams and org roles, which can then be edited manually.
 ///
-/// # Errors
-/// 403 without `organization.manage` or `members.manage`; 409 with whom it moves and what that makes impossible, unless
-/// confirmed.
+/// Fails with 409 and the impact on members and approvals, unless that is `confirmed`.
 #[server(endpoint = "single-sign-on/unmap")]
 pub async fn unmap_group(
     #[server(default)] id: String,
@@ -101,10 +92,8 @@ pub async fn unmap_group(
     Ok(())
 }
 
-/// Creates a provider's SCIM token, which the next page shows once.
-///
-/// # Errors
-/// 422 with the fields `provider`, `orgRole`; 403 for all but owners.
+/// Creates a provider's SCIM token, which appears only on the next page. Only owners can do this. `once` is the form's
+/// idempotency key.
 #[server(endpoint = "single-sign-on/connect-scim")]
 pub async fn connect_scim(
     #[server(default)] provider: String,
@@ -126,10 +115,7 @@ pub async fn connect_scim(
     Ok(())
 }
 
-/// Ends a provider's SCIM token.
-///
-/// # Errors
-/// 404; 403 for all but owners.
+/// Revokes a provider's SCIM token. Only owners can do this.
 #[server(endpoint = "single-sign-on/disconnect-scim")]
 pub async fn disconnect_scim(#[server(default)] provider: String) -> Result<(), Refused> {
     scim::disconnect(&system()?, &caller().await?, Some(&provider)).await?;
@@ -137,18 +123,18 @@ pub async fn disconnect_scim(#[server(default)] provider: String) -> Result<(), 
     Ok(())
 }
 
-/// What stands for a rule in the forms of its row: the provider's issuer, which has no spaces, and whom the rule is for.
+/// Returns the id of a join rule in forms: its issuer, domain and group, separated by spaces. An issuer has no spaces.
 pub fn joining_id(rule: &JoiningBody) -> String {
     let (provider, domain) = (rule.provider.as_deref().unwrap_or_default(), rule.domain.as_deref().unwrap_or_default());
     format!("{provider} {domain} {}", rule.group.as_deref().unwrap_or_default())
 }
 
-/// The same for a group.
+/// Returns the id of a group mapping in forms: its issuer and group, separated by a space.
 pub fn group_id(rule: &GroupBody) -> String {
     format!("{} {}", rule.provider.as_deref().unwrap_or_default(), rule.group)
 }
 
-/// The fields of a form with one rule, out of those of all rules: `groups[3].teams` is `teams`.
+/// Shortens error fields for a form that edits a single rule: `groups[3].teams` becomes `teams`.
 fn of_one_rule(refused: Refused) -> Refused {
     let errors = refused.errors.into_iter();
     let errors = errors.map(|(field, says)| (field.rsplit('.').next().unwrap_or_default().to_owned(), says));

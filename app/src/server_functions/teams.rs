@@ -1,4 +1,4 @@
-//! Teams and who is in them.
+//! Server functions that create, update and delete teams.
 
 use governance::ids::TeamId;
 use governance::payload::Digest;
@@ -10,10 +10,7 @@ use service::directory::teams;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Creates a team with these members.
-///
-/// # Errors
-/// 422 with the fields `name` and `members`; 403 without `members.manage`.
+/// Creates a team with these members. `once` is the form's idempotency key.
 #[server(endpoint = "teams/create")]
 pub async fn create_team(
     #[server(default)] name: String,
@@ -27,10 +24,8 @@ pub async fn create_team(
     Ok(())
 }
 
-/// Changes a team's name and its whole list of members.
-///
-/// # Errors
-/// As for creating one; 404; 409 with what it would make impossible, unless confirmed.
+/// Updates a team's name and replaces its members. Fails with 409 if the change would block approvals and its impact
+/// isn't `confirmed`.
 #[server(endpoint = "teams/update")]
 pub async fn update_team(
     id: TeamId,
@@ -43,10 +38,8 @@ pub async fn update_team(
     Ok(())
 }
 
-/// Deletes a team; its members stay.
-///
-/// # Errors
-/// 404; 403 without `members.manage`; 409 with what it would make impossible, unless confirmed.
+/// Deletes a team, but not its members. Fails with 409 if the change would block approvals and its impact isn't
+/// `confirmed`.
 #[server(endpoint = "teams/delete")]
 pub async fn delete_team(id: TeamId, #[server(default)] confirmed: Option<Digest>) -> Result<(), Refused> {
     service::directory::teams::delete(&system()?, &caller().await?, id, confirmed).await?;

@@ -1,4 +1,4 @@
-//! API tokens.
+//! Server functions that issue, rotate and revoke API tokens.
 
 use governance::ids::TokenId;
 use governance::wire::directory::{RotateTokenBody, TokenBody};
@@ -10,15 +10,12 @@ use crate::{Refused, form, page};
 
 const PAGE: &str = "/settings/tokens";
 
-/// The page of a service account, if the form stood there.
+/// Returns `back`, which a service account's page sets to its own path, or else the token list.
 fn page_after(back: &str) -> &str {
     if back.is_empty() { PAGE } else { page::local(back) }
 }
 
-/// Creates a token of the reader, whose secret the next page shows once.
-///
-/// # Errors
-/// 422 with the fields `name`, `scopes`, `expiresInDays`; 403 without `tokens.manage`.
+/// Creates a token for the viewer. Its secret appears only on the next page. `once` is the form's idempotency key.
 #[server(endpoint = "tokens/issue")]
 pub async fn issue_token(
     #[server(default)] name: String,
@@ -44,12 +41,8 @@ pub async fn issue_token(
     Ok(())
 }
 
-/// Gives a token of the reader a new secret, which the next page shows once. The previous one is valid, too, for
-/// some hours.
-///
-/// # Errors
-/// 422 with the fields `keepPreviousHours`, `expiresInDays`; 404; 403 without `tokens.manage` or for another
-/// member's token; 409 where it is revoked or expired.
+/// Rotates a token's secret. The next page shows the new secret once. The previous secret stays valid for
+/// `keep_previous_hours`. Fails with 403 for another member's token.
 #[server(endpoint = "tokens/rotate")]
 pub async fn rotate_token(
     id: TokenId,
@@ -81,10 +74,7 @@ pub async fn rotate_token(
     Ok(())
 }
 
-/// Revokes a token for good.
-///
-/// # Errors
-/// 404; 403 without `tokens.manage`.
+/// Revokes a token permanently.
 #[server(endpoint = "tokens/revoke")]
 pub async fn revoke_token(id: TokenId, #[server(default)] back: String) -> Result<(), Refused> {
     service::tokens::revoke(&system()?, &caller().await?, id).await?;

@@ -1,4 +1,4 @@
-//! Webhooks and their deliveries.
+//! Server functions for webhooks and their deliveries.
 
 use governance::ids::{DeliveryId, WebhookId};
 use leptos::prelude::*;
@@ -9,10 +9,7 @@ use service::Idempotency;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Makes a webhook, whose page shows its secret once, where it has one.
-///
-/// # Errors
-/// 422 with the fields `name`, `url`, `events`; 403 without `organization.manage`.
+/// Creates a webhook. Its signing secret, if any, appears only on the next page. `once` is the form's idempotency key.
 #[server(endpoint = "webhooks/create")]
 pub async fn create_webhook(
     #[server(default)] name: String,
@@ -44,10 +41,7 @@ pub async fn create_webhook(
     Ok(())
 }
 
-/// Changes everything but the format.
-///
-/// # Errors
-/// As for creating one; 404.
+/// Updates everything about a webhook except its format.
 #[server(endpoint = "webhooks/update")]
 pub async fn update_webhook(
     id: WebhookId,
@@ -64,10 +58,8 @@ pub async fn update_webhook(
     Ok(())
 }
 
-/// Gives a webhook a new secret, which its page shows once. The previous one signs, too, for some hours.
-///
-/// # Errors
-/// 422 with the field `keepPreviousHours`; 404; 403 without `organization.manage`.
+/// Rotates a webhook's secret. The next page shows the new secret once. Deliveries are also signed with the previous
+/// secret for `keep_previous_hours`.
 #[server(endpoint = "webhooks/rotate")]
 pub async fn rotate_webhook_secret(
     id: WebhookId,
@@ -81,10 +73,7 @@ pub async fn rotate_webhook_secret(
     Ok(())
 }
 
-/// Deletes a webhook with all that is on its way to it.
-///
-/// # Errors
-/// 404; 403 without `organization.manage`.
+/// Deletes a webhook and its pending deliveries.
 #[server(endpoint = "webhooks/delete")]
 pub async fn delete_webhook(id: WebhookId) -> Result<(), Refused> {
     service::webhooks::delete(&system()?, &caller().await?, id).await?;
@@ -92,10 +81,7 @@ pub async fn delete_webhook(id: WebhookId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Puts a test on its way, whose page tells what comes of it.
-///
-/// # Errors
-/// 404; 409 for a webhook that is disabled; 403 without `organization.manage`.
+/// Queues a test delivery, and redirects to its page.
 #[server(endpoint = "webhooks/test")]
 pub async fn test_webhook(id: WebhookId) -> Result<(), Refused> {
     let delivery = service::webhooks::test(&system()?, &caller().await?, id).await?;
@@ -103,10 +89,7 @@ pub async fn test_webhook(id: WebhookId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Sends a delivery again that was made, given up or cancelled.
-///
-/// # Errors
-/// 404; 409 for a webhook that is disabled; 403 without `organization.manage`.
+/// Resends a delivery that succeeded, failed permanently or was cancelled.
 #[server(endpoint = "webhooks/retry")]
 pub async fn retry_delivery(id: DeliveryId) -> Result<(), Refused> {
     let delivery = service::webhooks::retry(&system()?, &caller().await?, id).await?;
@@ -114,10 +97,7 @@ pub async fn retry_delivery(id: DeliveryId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Sends every delivery of a webhook again that was given up.
-///
-/// # Errors
-/// 404; 409 for a webhook that is disabled; 403 without `organization.manage`.
+/// Resends all of a webhook's permanently failed deliveries.
 #[server(endpoint = "webhooks/retry-dead")]
 pub async fn retry_dead_deliveries(id: WebhookId) -> Result<(), Refused> {
     let retried = service::webhooks::retry_dead(&system()?, &caller().await?, id).await?;
@@ -125,12 +105,10 @@ pub async fn retry_dead_deliveries(id: WebhookId) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Where a webhook is looked at.
 fn page_of(webhook: WebhookId) -> String {
     format!("/settings/webhooks/{webhook}")
 }
 
-/// Where a delivery is looked at.
 fn delivery_page(webhook: impl std::fmt::Display, delivery: DeliveryId) -> String {
     format!("/settings/webhooks/{webhook}/deliveries/{delivery}")
 }

@@ -1,4 +1,4 @@
-//! How the person of a session proved who they are: the second step of a log-in, and confirming what they do.
+//! Tracks how a session's user proved their identity: the second login step, and step-up confirmations.
 
 use chrono::TimeDelta;
 use governance::ids::{LoginId, OrganizationId};
@@ -13,28 +13,28 @@ use service::{Caller, Error};
 
 use super::{Visit, Who};
 
-/// Where the session keeps when and how its person proved last who they are.
+/// The session key for the time and method of the user's last authentication.
 const PROOF: &str = "proof";
-/// Where it keeps that they used a second factor or a recovery code since they logged in.
+/// The session key that is set once the user has used a second factor or recovery code in this session.
 const SECOND_FACTOR: &str = "second-factor";
-/// Where it keeps when they typed their password, here or at their provider, until the second step.
+/// The session key for the time of the first login step, a password or provider login. The second step reads it.
 const FIRST_STEP: &str = "first-step";
-/// Where it keeps what a passkey is to sign.
+/// The session key for the challenge that a passkey must sign.
 const CHALLENGE: &str = "challenge";
-/// Where it keeps the secret of an authenticator app that is being added.
+/// The session key for the secret of the authenticator app that is being added.
 const APP: &str = "app";
 
-/// How long someone can take for the second step, and a browser for a passkey.
+/// The lifetime of a pending second step, passkey challenge or authenticator app secret.
 const LASTS: TimeDelta = TimeDelta::minutes(10);
 
-/// Something that counts for a while.
+/// A session value (`what`) with the time it was stored (`at`), so that it can expire.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Since<T> {
     at: Timestamp,
     what: T,
 }
 
-/// With which second factors someone can confirm what they do.
+/// The kinds of second factor that a user can confirm an action with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Ways {
     pub code: bool,
@@ -47,12 +47,12 @@ impl From<&OwnFactors> for Ways {
     }
 }
 
-/// What a form sends of a second factor.
+/// The second factor that a form submits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Given<'a> {
-    /// A code that someone typed.
+    /// The code that the user typed.
     pub code: &'a str,
-    /// What a passkey signed, from `public/passkey-step.js`.
+    /// The signed passkey assertion, from `public/passkey-step.js`.
     pub passkey: &'a str,
 }
 
@@ -63,11 +63,10 @@ impl Given<'_> {
 }
 
 impl Visit {
-    /// Where a session keeps that someone has to prove with a second factor, too, who they are.
+    /// The session key for a login that is waiting for its second factor.
     pub const SECOND_STEP: &str = "second-step";
 
-    /// Whoever just proved who they are with a password, and has a second factor: they are let in once they prove it with
-    /// that, too.
+    /// Stores a login that passed the first step, until the user also provides their second factor.
     pub(super) async fn await_second_step(&self, signed_in: SignedIn) -> Result<(), Error> {
         self.keep(Self::SECOND_STEP, (signed_in.login, signed_in.organization)).await
     }
@@ -76,31 +75,28 @@ impl Visit {
         self.session().insert(FIRST_STEP, at).await.map_err(Error::internal)
     }
 
-    /// Whose log-in waits, by what stands at [`Visit::SECOND_STEP`] in a session.
+    /// Extracts the login from the session value at [`Visit::SECOND_STEP_KEY`].
     pub fn awaits(waiting: &Value) -> Option<LoginId> {
         let waiting = Since::<(LoginId, OrganizationId)>::deserialize(waiting).ok()?;
         Some(waiting.what.0)
     }
 
-    /// Who has to prove with a second factor who they are.
+    /// Returns the login that is waiting for its second factor, if any.
     pub async fn second_step(&self) -> Result<Option<SignedIn>, Error> {
         let waiting = self.kept(Self::SECOND_STEP).await?;
         Ok(waiting.map(|(login, organization)| SignedIn { login, organization }))
     }
 
-    /// Logs in whoever proved just now who they are with a second factor as well.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`] where no one has to, or not any more; [`Error::Invalid`] with the field `code` or
-    /// `passkey`; [`Error::TooMany`] attempts.
+    /// Verifies the second factor and completes the pending login. Fails with [`Error::Unauthenticated`] if no login is
+    /// pending or it has expired.
     pub async fn finish_second_step(&self, given: Given<'_>) -> Result<(), Error> {
         let signed_in = self.second_step().await?.ok_or(Error::Unauthenticated)?;
         let challenge = self.take_challenge().await?;
         let confirmation = factors::prove(self.system(), signed_in.login, answer(given, &challenge)).await?;
-        // Who came from a provider can end their session there, too.
+        // Carry the provider account over to the new session, so that the user can log out there too.
         let provider: Option<Value> = self.session().get(Self::PROVIDER).await.map_err(Error::internal)?;
         let proof = if confirmation.is_none() && !given.passkey.is_empty() {
-            // Anyone can touch a key. Only the first step says who is there.
+            // A security key without a PIN doesn't identify its user, so the proof dates from the first step.
             self.session().get(FIRST_STEP).await.map_err(Error::internal)?.map(|at| Proof { at, by: None })
         } else {
             Some(self.proof_by(confirmation))
@@ -113,8 +109,11 @@ impl Visit {
         }
     }
 
-    /// Lets in someone whom a provider vouches for. That counts as both steps, but for organizations that require a second factor:
-    /// there it's asked for, too. The login is proof from `authenticated_at` on, since the provider can answer without asking.
+    /// Logs in a user who was authenticated by an identity provider. That counts as both steps, unless the organization
+    /// requires a second factor.
+    ///
+    /// The proof dates from `authenticated_at` rather than now, because the provider can answer without prompting the
+    /// user.
     pub async fn sign_in_with_provider(
         &self,
         signed_in: SignedIn,
@@ -122,7 +121,7 @@ impl Visit {
     ) -> Result<(), Error> {
         self.enter(signed_in, None).await?;
         let Some(at) = authenticated_at else { return Ok(()) };
-        // Someone with a second factor changes it with that.
+        // A user who has a second factor must use it to change their factors, so this login isn't proof.
         if factors::any(self.system(), signed_in.login).await? {
             self.note_first_step(at).await
         } else {
@@ -130,11 +129,10 @@ impl Visit {
         }
     }
 
-    /// Asks for the second factor of someone who used none in this session: a provider vouched for them, or they had none yet
-    /// when they logged in. The login page does that.
+    /// Requires that a second factor was used in this session. It wasn't if the user came from a provider, or had no
+    /// factor when they logged in.
     ///
-    /// # Errors
-    /// [`Error::Unauthenticated`] until they prove it.
+    /// In that case, moves the session back to the second login step and fails with [`Error::Unauthenticated`].
     pub(super) async fn check_second_factor(&self, signed_in: SignedIn) -> Result<(), Error> {
         if self.session().get::<bool>(SECOND_FACTOR).await.map_err(Error::internal)? == Some(true) {
             return Ok(());
@@ -144,22 +142,19 @@ impl Visit {
         Err(Error::Unauthenticated)
     }
 
-    /// That someone just proved who they are: with a second factor, if it was one.
+    /// Returns the proof for an authentication that just happened, with its second factor if there was one.
     pub(super) fn proof_by(&self, confirmation: Option<Confirmation>) -> Proof {
         confirmation.map_or_else(|| Proof { at: self.system().now(), by: None }, Proof::from)
     }
 
-    /// Logs in with a passkey alone.
-    ///
-    /// # Errors
-    /// As [`factors::log_in`].
+    /// Logs in with only a passkey.
     pub async fn log_in_with_passkey(&self, signed: &str) -> Result<(), Error> {
         let challenge = self.take_challenge().await?;
         let (signed_in, confirmation) = factors::log_in(self.system(), (&challenge, signed), self.address()).await?;
         self.enter(signed_in, Some(confirmation.into())).await
     }
 
-    /// Notes how the person of the session proved just now who they are.
+    /// Stores the time and method of the user's latest authentication.
     pub async fn note_proof(&self, proof: Proof) -> Result<(), Error> {
         if proof.by.is_some() {
             self.note_second_factor().await?;
@@ -167,17 +162,17 @@ impl Visit {
         self.session().insert(PROOF, proof).await.map_err(Error::internal)
     }
 
-    /// Notes that the session's person used a second factor, which can be a key without a PIN.
+    /// Records that the user used a second factor in this session. A security key without a PIN counts.
     pub async fn note_second_factor(&self) -> Result<(), Error> {
         self.session().insert(SECOND_FACTOR, true).await.map_err(Error::internal)
     }
 
-    /// When and how the person of the session proved last who they are.
+    /// Returns the time and method of the user's latest authentication.
     pub async fn proof(&self) -> Result<Option<Proof>, Error> {
         self.session().get(PROOF).await.map_err(Error::internal)
     }
 
-    /// Whether they used a second factor lately, so that they need none to approve.
+    /// Returns whether the user used a second factor recently enough to approve without another one.
     pub async fn is_confirmed(&self) -> Result<bool, Error> {
         let now = self.system().now();
         Ok(self.confirmation().await?.is_some_and(|confirmation| confirmation.counts(now)))
@@ -187,14 +182,11 @@ impl Visit {
         Ok(self.proof().await?.and_then(Proof::confirmation))
     }
 
-    /// Confirms with a second factor what the reader is about to do, if a form sends one. What confirmed it counts for the
-    /// next minutes as well.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`]; [`Error::Invalid`] with the field `code` or `passkey`; [`Error::TooMany`] attempts.
+    /// Returns the caller, after verifying the second factor that the form submitted, if any. The confirmation stays
+    /// valid for the next few minutes.
     pub async fn confirmed(&self, given: Given<'_>) -> Result<Caller, Error> {
         let (caller, now) = (self.caller().await?, self.system().now());
-        // A form that is sent twice brings a code that was used by now.
+        // Skip verification after a recent confirmation, because a resubmitted form carries a used code.
         if given.is_empty() || caller.confirmed.is_some_and(|confirmation| confirmation.counts(now)) {
             return Ok(caller);
         }
@@ -202,10 +194,7 @@ impl Visit {
         Ok(Caller { confirmed: Some(confirmation), ..caller })
     }
 
-    /// Confirms with a second factor that the session's person is there.
-    ///
-    /// # Errors
-    /// As [`Visit::confirmed`].
+    /// Verifies a second factor, and records the confirmation in the session.
     pub async fn confirm(&self, given: Given<'_>) -> Result<Confirmation, Error> {
         let login = self.login().await?;
         let challenge = self.take_challenge().await?;
@@ -214,10 +203,8 @@ impl Visit {
         Ok(confirmation)
     }
 
-    /// Confirms who the session's person is, to change second factors. A recovery code is enough for that.
-    ///
-    /// # Errors
-    /// As [`Visit::confirmed`].
+    /// Verifies the user's identity before they change their second factors. Unlike [`Visit::confirm`], accepts a
+    /// recovery code.
     pub async fn prove(&self, given: Given<'_>) -> Result<(), Error> {
         if !given.passkey.is_empty() {
             return self.confirm(given).await.map(drop);
@@ -229,21 +216,18 @@ impl Visit {
         self.note_proof(self.proof_by(confirmation)).await
     }
 
-    /// Confirms it with the password, for someone who has no second factor yet.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`]; [`Error::Invalid`] with the field `password`; [`Error::TooMany`] attempts.
+    /// Verifies the password of a user who has no second factor yet, and records it as proof.
     pub async fn confirm_password(&self, password: &SecretString) -> Result<(), Error> {
         login::confirm_password(self.system(), self.login().await?, password).await?;
         self.note_proof(self.proof_by(None)).await
     }
 
-    /// Keeps what a passkey is to sign.
+    /// Stores the challenge that a passkey must sign.
     pub async fn keep_challenge(&self, challenge: &str) -> Result<(), Error> {
         self.keep(CHALLENGE, challenge).await
     }
 
-    /// The challenge, once; empty where there is none, which nothing signs.
+    /// Removes and returns the challenge. Returns an empty string if there is none, which no signature matches.
     pub async fn take_challenge(&self) -> Result<String, Error> {
         let challenge = self.kept(CHALLENGE).await?;
         if challenge.is_some() {
@@ -252,18 +236,16 @@ impl Visit {
         Ok(challenge.unwrap_or_default())
     }
 
-    /// The secret of the authenticator app that is being added: the same until it is there, so that an app that read it
-    /// shows the right codes.
+    /// Returns the secret of the authenticator app that is being added. It's reused between page loads, so that an app
+    /// that already scanned it shows valid codes.
     pub async fn new_app(&self) -> Result<Option<String>, Error> {
         self.kept(APP).await
     }
 
-    /// Keeps that secret.
     pub async fn keep_new_app(&self, secret: &str) -> Result<(), Error> {
         self.keep(APP, secret).await
     }
 
-    /// Forgets it: the app was added.
     pub async fn forget_new_app(&self) -> Result<(), Error> {
         self.session().remove_value(APP).await.map(drop).map_err(Error::internal)
     }

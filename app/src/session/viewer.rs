@@ -1,4 +1,4 @@
-//! The reader of a page.
+//! The logged-in member who is viewing a page.
 
 use std::collections::BTreeSet;
 
@@ -14,34 +14,32 @@ use service::{Caller, Error, System, access, directory, live, requests};
 
 use crate::moment::Moment;
 
-/// All that the frame of a page needs to know of its reader.
+/// The data that the page frame needs about the logged-in member.
 #[derive(Clone, Debug)]
 pub struct Viewer {
     pub caller: Caller,
     pub email: String,
-    /// What the reader may do in the open organization.
+    /// The viewer's permissions in the current organization.
     pub permissions: BTreeSet<Permission>,
-    /// The organizations that the reader can open.
+    /// The organizations that the viewer can switch to.
     pub memberships: Vec<Membership>,
-    /// How many requests wait, for the reader and for others.
+    /// The numbers of requests that are waiting for the viewer and for others.
     pub counts: requests::Counts,
-    /// The sequence of the organization's newest event, read before anything else: what the page shows is no older.
+    /// The sequence number of the organization's newest event. It's read first, so the page's data is at least this
+    /// recent.
     pub sequence: i64,
-    /// How many notifications the reader has not read.
     pub unread: u64,
-    /// The newest notifications.
     pub latest: Vec<NotificationView>,
-    /// How many alerts the reader has not read.
     pub alerts: u64,
-    /// The newest of these.
+    /// The newest unread alerts.
     pub alerting: Vec<AlertView>,
-    /// The active break-glass sessions that the reader has to know of.
+    /// The active break-glass sessions to show to the viewer.
     pub running: Running,
-    /// What is wrong with the audit log, where the reader has to be told.
+    /// The audit log's integrity fault, if there is one and the viewer gets security alerts.
     pub alarm: Option<Fault>,
-    /// The actions that the open organization has.
+    /// The built-in and custom actions of the current organization.
     pub actions: Actions,
-    /// Now, in the open organization's zone.
+    /// The current time, in the organization's time zone.
     pub moment: Moment,
 }
 
@@ -75,7 +73,8 @@ impl Viewer {
         })
     }
 
-    /// Whether the reader holds a permission. Verbs check it again; this is for what to show.
+    /// Returns whether the viewer has a permission. Use it only to decide what to show. Service operations check
+    /// permissions again.
     pub fn may(&self, permission: Permission) -> bool {
         self.permissions.contains(&permission)
     }

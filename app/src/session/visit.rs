@@ -1,4 +1,4 @@
-//! One request's session, and what was already read for it.
+//! The session of one HTTP request, and a cache of the data loaded for it.
 
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -20,28 +20,28 @@ use tower_sessions::Session;
 use super::Viewer;
 use crate::form::Unsent;
 
-/// How long a session may be used before that is written down: a write a click would be too many.
+/// How often a session's last-use time is updated. Updating it on every request would cause too many writes.
 const SEEN: TimeDelta = TimeDelta::minutes(10);
 
-/// What a session holds of the person who signed in.
+/// The logged-in user, as stored in the session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Who {
     pub login: LoginId,
-    /// The organization that they opened last.
+    /// The organization that the user selected last.
     pub organization: Option<OrganizationId>,
-    /// When the session was last used, give or take ten minutes.
+    /// The time of the session's last use, accurate to ten minutes.
     pub seen: Timestamp,
 }
 
 impl Who {
-    /// Where it stands in the session.
+    /// The session key for this value.
     pub const KEY: &str = "who";
 }
 
-/// The cookie by which a browser is known when someone logs in again.
+/// The cookie that identifies a browser across logins.
 const MARK: &str = "browser";
 
-/// One request by a browser; cheap to clone.
+/// The context of one HTTP request from a browser: its session, cookies and cached user data. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Visit {
     system: System,
@@ -51,62 +51,56 @@ pub struct Visit {
     known: Arc<Mutex<Known>>,
 }
 
-/// What was read during this request already.
+/// The data that was already loaded during this request.
 #[derive(Debug, Default)]
 struct Known {
     caller: Option<Caller>,
-    /// Read with the caller.
+    /// Loaded together with `caller`.
     memberships: Vec<Membership>,
     viewer: Option<Viewer>,
 }
 
 impl Visit {
-    /// Where the browser that uses a session stands in it.
+    /// The session key for the browser that uses the session.
     pub const BROWSER: &str = "browser";
 
-    /// Where the account of the provider stands that its person came with.
+    /// The session key for the identity provider account that the user logged in with.
     pub const PROVIDER: &str = "provider";
 
-    /// A request within `session` by `browser`, which has these cookies.
     pub fn new(system: System, session: Session, cookies: Cookies, browser: Browser) -> Self {
         Self { system, session, cookies, browser: Arc::new(browser), known: Arc::default() }
     }
 
-    /// The same for one page, of which all is read in one transaction.
+    /// Returns a visit that reads all of a page's data in one transaction.
     #[must_use]
     pub fn for_one_page(self) -> Self {
         Self { system: self.system.for_one_page(), ..self }
     }
 
-    /// What service verbs need first.
     pub fn system(&self) -> &System {
         &self.system
     }
 
-    /// The address that the request came from.
     pub fn address(&self) -> IpAddr {
         self.browser.address
     }
 
-    /// What sent the request.
+    /// Returns the client that sent the request.
     pub fn browser(&self) -> &Browser {
         &self.browser
     }
 
-    /// The id of the session, if it is kept already.
+    /// Returns the session's id, or `None` if the session hasn't been stored yet.
     pub fn session_id(&self) -> Option<String> {
         self.session.id().map(|id| id.to_string())
     }
 
-    /// The session, for what else it keeps.
     pub(super) fn session(&self) -> &Session {
         &self.session
     }
 
-    /// The member on whose behalf the request acts.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`]; [`Error::SecondFactorMissing`] where the organization requires one.
+    /// Returns the member that the request acts for. Fails with [`Error::SecondFactorMissing`] if the organization
+    /// requires a second factor and the user has none.
     pub async fn caller(&self) -> Result<Caller, Error> {
         if let Some(caller) = self.known(|known| known.caller.clone()) {
             return Ok(caller);
@@ -122,24 +116,18 @@ impl Visit {
         Ok(caller)
     }
 
-    /// The login that is signed in.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`].
+    /// Returns the current login, or fails with [`Error::Unauthenticated`].
     pub async fn login(&self) -> Result<LoginId, Error> {
         Ok(self.who().await?.login)
     }
 
-    /// Whether the session is there still: for what goes on long after it was looked at first.
+    /// Checks in the database that the session still exists. Long-running responses use it to notice a logout.
     pub async fn is_still_signed_in(&self) -> bool {
         let Some(id) = self.session_id() else { return false };
         matches!(accounts::sessions::load(&self.system, &id).await, Ok(Some(_)))
     }
 
-    /// All that the frame of a page needs.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`].
+    /// Returns the data that the page frame needs about the user. Cached for the request.
     pub async fn viewer(&self) -> Result<Viewer, Error> {
         if let Some(viewer) = self.known(|known| known.viewer.clone()) {
             return Ok(viewer);
@@ -150,7 +138,7 @@ impl Visit {
         Ok(viewer)
     }
 
-    /// Signs in. Whoever has a second factor has to prove with it, too, who they are: the login page asks for it.
+    /// Logs in. If the user has a second factor, only begins the second step, which the login page then shows.
     pub async fn sign_in(&self, signed_in: SignedIn) -> Result<(), Error> {
         if accounts::factors::any(&self.system, signed_in.login).await? {
             self.begin_anew(signed_in).await?;
@@ -160,7 +148,7 @@ impl Visit {
         self.enter(signed_in, Some(self.proof_by(None))).await
     }
 
-    /// Lets someone in who proved all that they have to. They are mailed if the browser is new to them.
+    /// Logs in a user who has passed all required steps. Emails them if the browser is new.
     pub(super) async fn enter(&self, signed_in: SignedIn, proof: Option<Proof>) -> Result<(), Error> {
         self.begin_anew(signed_in).await?;
         browsers::note_login(&self.system, signed_in.login, &self.browser, self.mark().as_deref()).await?;
@@ -172,7 +160,8 @@ impl Visit {
         self.put(Who { login: signed_in.login, organization, seen: self.system.now() }).await
     }
 
-    /// Begins a new session. Of the one before, it keeps only what the same person wrote after their last session.
+    /// Clears the session and gives it a new id. Keeps only the same user's unsent forms, which they submitted after
+    /// their last session ended.
     async fn begin_anew(&self, signed_in: SignedIn) -> Result<(), Error> {
         self.known(|known| *known = Known::default());
         let unsent = self.session.get::<Vec<Unsent>>(Unsent::KEY).await.ok().flatten().unwrap_or_default();
@@ -185,7 +174,8 @@ impl Visit {
         Ok(())
     }
 
-    /// What the browser is known by, from now on if it wasn't before; `None` for programs.
+    /// Returns the browser's id from its cookie, creating one if needed, and renews the cookie. Returns `None` for
+    /// clients that don't keep cookies.
     fn mark(&self) -> Option<String> {
         if !self.browser.keeps_cookies() {
             return None;
@@ -201,15 +191,13 @@ impl Visit {
     /// Ends the session.
     pub async fn sign_out(&self) -> Result<(), Error> {
         self.known(|known| *known = Known::default());
-        // Loads it first: a session that is there no more has no id to delete.
+        // Load the session first. If it no longer exists, that clears its id, so there is nothing to delete.
         self.session.get_value(Who::KEY).await.map_err(Error::internal)?;
         self.session.flush().await.map_err(Error::internal)
     }
 
-    /// Opens another organization of the login.
-    ///
-    /// # Errors
-    /// [`Error::NotFound`] when the login is no active member of it.
+    /// Switches to another of the login's organizations. Fails with [`Error::NotFound`] unless the login is an active
+    /// member of it.
     pub async fn switch_organization(&self, organization: OrganizationId) -> Result<(), Error> {
         let who = self.who().await?;
         let caller = accounts::login::caller(&self.system, who.login, Some(organization)).await?;

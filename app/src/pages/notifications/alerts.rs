@@ -1,4 +1,4 @@
-//! `/notifications/alerts`: what the reader must see, whether they want to or not.
+//! `/notifications/alerts`: the viewer's alerts, which can't be turned off.
 
 use governance::wire::Page;
 use governance::wire::notifications::AlertView;
@@ -20,8 +20,9 @@ use crate::{Refused, form, page};
 
 struct Told {
     found: Page<AlertView>,
+    /// The cursor of this page.
     after: Option<String>,
-    /// How many notifications and alerts are unread.
+    /// The numbers of unread notifications and unread alerts.
     unread: (u64, u64),
     moment: Moment,
 }
@@ -53,7 +54,7 @@ fn show(told: Told) -> impl IntoView {
     let here = at(after.as_deref());
     let count = items.len();
     let summary = t!(notifications.alerts_page_summary, count);
-    // What comes while this page is read stays unread.
+    // Alerts that arrive after the page has loaded stay unread.
     let until = items.first().map(|first| first.event.sequence).filter(|_| unread.1 > 0 && newest.is_none());
     let back = here.clone();
     let mark_all = until.map(|until| {
@@ -92,7 +93,7 @@ fn show(told: Told) -> impl IntoView {
     }
 }
 
-/// The newest first, day by day.
+/// Renders the alerts grouped by day, newest first.
 fn days(items: &[AlertView], here: &str, moment: Moment) -> AnyView {
     let line = |alert| view! { <AlertLine alert moment page=here /> };
     let lines = |items: &[AlertView]| items.iter().cloned().map(line).collect_view();

@@ -1,4 +1,4 @@
-//! `/notifications`: everything that the reader was told, day by day.
+//! `/notifications`: the viewer's notifications, grouped by day.
 
 use governance::wire::Page;
 use governance::wire::notifications::NotificationView;
@@ -19,12 +19,12 @@ use crate::{Refused, form, page};
 
 struct Told {
     found: Page<NotificationView>,
-    /// Only the unread ones are shown.
     only_unread: bool,
+    /// The cursor of this page.
     after: Option<String>,
-    /// How many are unread altogether.
+    /// The number of unread notifications on all pages.
     unread: u64,
-    /// How many alerts are.
+    /// The number of unread alerts.
     alerts: u64,
     moment: Moment,
 }
@@ -67,9 +67,9 @@ fn show(told: Told) -> impl IntoView {
     let tabs = tabs(if only_unread { UNREAD } else { ALL }, (unread, alerts));
     let count = items.len();
     let summary = t!(notifications.page_summary, count);
-    // What comes while this page is read stays unread.
+    // Notifications that arrive after the page has loaded stay unread.
     let until = items.first().map(|first| first.at);
-    // What was counted may have been read since: the lines decide, where they are all.
+    // The unread count can be stale, so trust the rows if they all fit on this page.
     let some = unread > 0 && (further.is_some() || items.iter().any(|item| item.read_at.is_none()));
     let mark_all = until.filter(|_| some && newest.is_none()).map(|until| {
         view! {
@@ -104,7 +104,7 @@ const ALL: &str = "/notifications";
 const UNREAD: &str = "/notifications?unread=true";
 const ALERTS: &str = "/notifications/alerts";
 
-/// What there is to read; `unread` are the numbers of notifications and of alerts.
+/// Builds the tabs. `unread` holds the numbers of unread notifications and unread alerts.
 pub(super) fn tabs(current: &str, unread: (u64, u64)) -> Vec<Tab> {
     vec![
         Tab::new(t!(notifications.tab_all), ALL, current == ALL),
@@ -132,7 +132,7 @@ fn nothing(only_unread: bool) -> impl IntoView {
     }
 }
 
-/// The newest first, day by day.
+/// Renders the notifications grouped by day, newest first.
 fn days(items: &[NotificationView], here: &str, moment: Moment) -> AnyView {
     let line = |notification| view! { <NotificationLine notification moment page=here /> };
     let lines = |items: &[NotificationView]| items.iter().cloned().map(line).collect_view();

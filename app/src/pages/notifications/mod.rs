@@ -1,4 +1,4 @@
-//! What the reader is told.
+//! The pages that list the viewer's notifications and alerts.
 
 mod alerts;
 mod list;

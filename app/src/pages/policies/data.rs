@@ -1,4 +1,4 @@
-//! What several of these pages load.
+//! Data loading that the policy pages share.
 
 use governance::ids::TemplateId;
 use governance::policy::PolicyBody;
@@ -19,7 +19,7 @@ use crate::server_functions::policies::preview::PREVIEWED;
 use crate::server_functions::policies::replay::replayed;
 use crate::session::{Viewer, viewer};
 
-/// The reader, who must be allowed to change policies.
+/// Returns the viewer if they have permission to manage policies.
 pub(super) async fn manager() -> Result<Viewer, Refused> {
     let viewer = viewer().await?;
     if viewer.may(Permission::PoliciesManage) {
@@ -29,20 +29,20 @@ pub(super) async fn manager() -> Result<Viewer, Refused> {
     }
 }
 
-/// What the editor and its preview are drawn from.
+/// The organization data needed to render the policy editor and its preview.
 pub(super) struct Studio {
     facts: StudioFacts,
     roster: Roster,
 }
 
 impl Studio {
-    /// Reads it; for those who may change policies.
+    /// Loads the context. The caller needs permission to manage policies.
     pub(super) async fn load(system: &System, caller: &Caller) -> Result<Self, Refused> {
         let facts = service::policies::studio(system, caller).await?;
         Ok(Self { roster: facts.roster(), facts })
     }
 
-    /// What the editor offers.
+    /// Returns the options for the editor's pickers.
     pub(super) fn options(&self) -> Options {
         let facts = &self.facts;
         let (environments, zone) = (facts.environments.clone(), facts.zone.name().to_owned());
@@ -50,7 +50,7 @@ impl Studio {
         Options { labels: facts.labels.clone(), ..options }
     }
 
-    /// What the form says: as it came back, if it did, and otherwise as it starts.
+    /// Builds the draft from the submitted form if there is one, or else from `stored` and the initial values.
     pub(super) fn draft(&self, form: &Filled, stored: &PolicyBody, start: &Start) -> Draft {
         let (body, new_teams) = if form.refused.is_some() {
             let typed = PolicyForm::from(form);
@@ -62,13 +62,14 @@ impl Studio {
         Draft::of(&body, &self.facts.roster_with(&new_teams), &self.facts.actions(), self.facts.zone, self.facts.now)
     }
 
-    /// How a new policy starts: where it applies, and with the teams that it names and that don't exist yet.
+    /// Returns the initial values of a new policy: the place it applies to, and the teams to create with it. Removes
+    /// from `stored` the environments and teams that these values replace.
     pub(super) fn start(&self, stored: &mut PolicyBody, creates_teams: bool) -> Start {
         let named = || AppliesTo::Named(production_names(self.facts.environments.iter().map(String::as_str)));
         let environments = &mut stored.conditions.environments;
         let applies_to = match stored.scope.as_str() {
             "" | "environment" => Some(named()),
-            // An example for production: its condition is what the choice says.
+            // In a preset for production, the "applies to" choice replaces the environment condition.
             "project" if !environments.is_empty() => {
                 environments.clear();
                 Some(named())
@@ -86,7 +87,7 @@ impl Studio {
     }
 }
 
-/// Where a new policy can apply.
+/// Returns the choices for the "applies to" picker.
 pub(super) async fn places(system: &System, caller: &Caller, production: &[String]) -> Result<Vec<Choice>, Refused> {
     let choice = |place: AppliesTo, label: String| Choice::new(place.value(), label);
     let mut places = vec![
@@ -108,7 +109,8 @@ pub(super) async fn places(system: &System, caller: &Caller, production: &[Strin
     Ok(places)
 }
 
-/// What the form would have done in the last 30 days, where it came back with its preview.
+/// Replays the form's policy against the last 30 days of requests. Returns `None` unless the form was submitted for a
+/// preview.
 pub(super) async fn replay(id: Option<TemplateId>, form: &Filled) -> Option<Result<ReplayView, Refused>> {
     form.refused.as_ref().filter(|refused| refused.status == PREVIEWED)?;
     Some(replayed(id, PolicyForm::from(form).body_without_new_teams()).await)

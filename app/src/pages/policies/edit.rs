@@ -1,4 +1,4 @@
-//! `/approval-policies/{id}/edit`: a new version of a policy.
+//! `/approval-policies/{id}/edit`: the editor that saves a new version of a policy.
 
 use governance::ids::TemplateId;
 use governance::wire::comparisons::ComparisonView;
@@ -19,7 +19,6 @@ use crate::server_functions::policies::save::SavePolicy;
 use crate::session::system;
 use crate::{Refused, page};
 
-/// The editor of a policy.
 #[component]
 pub fn EditPolicyPage() -> impl IntoView {
     page::inside(
@@ -37,7 +36,7 @@ pub fn EditPolicyPage() -> impl IntoView {
                 Some(_) => PolicyForm::from(&form).body(),
                 None => policy.body.clone(),
             };
-            // What cannot be saved is told beside its field.
+            // Ignore errors here, because the form shows validation errors next to their fields.
             let comparison = service::policies::compare_draft(&system, &viewer.caller, id, &draft).await.ok();
             let studio = data::Studio::load(&system, &viewer.caller).await?;
             let mut options = studio.options();
@@ -95,7 +94,8 @@ fn body(
     }
 }
 
-/// Whether a policy can apply there, too: a bound one only at its own level, and nowhere twice.
+/// Returns whether the policy can also be bound to `choice`. A policy that already has bindings must keep its scope,
+/// and can't be bound to the same resource twice.
 fn can_be_added(choice: &Choice, policy: &PolicyView) -> bool {
     let Some(place) = AppliesTo::read(&choice.value) else { return false };
     let here = |binding: &BindingView| {
@@ -104,13 +104,14 @@ fn can_be_added(choice: &Choice, policy: &PolicyView) -> bool {
     policy.bindings.is_empty() || (place.scope().word() == policy.body.scope && !policy.bindings.iter().any(here))
 }
 
-/// The form as it came back from saving, or from its preview.
+/// Returns the form as it was submitted to save or preview the policy.
 fn returned() -> Filled {
     let form = form::of::<SavePolicy>();
     if form.refused.is_some() { form } else { form::of::<PreviewPolicy>() }
 }
 
-/// The version that the form was made from. Who was told that it has been overtaken goes on from the newer one.
+/// Returns the version that the form is based on. After a version conflict was reported, editing continues from the
+/// current version.
 fn base(form: &Filled, current: u32) -> u32 {
     if form.overtaken() {
         return current;

@@ -1,4 +1,4 @@
-//! `/approval-policies`: every policy with what it needs, when, and where it is bound.
+//! `/approval-policies`: every policy with its quorum, conditions and bindings.
 
 use governance::Permission;
 use governance::analysis::{PolicyFinding, PolicyFlaw};
@@ -17,7 +17,7 @@ use crate::kit::{Card, EmptyState, Glyph, LinkButton, PageHeader, PrefetchWasm, 
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
-/// The list, live or archived.
+/// The list of active or archived policies.
 #[component]
 pub fn PoliciesPage() -> impl IntoView {
     page::inside(
@@ -27,13 +27,13 @@ pub fn PoliciesPage() -> impl IntoView {
             let seek = Seek { after: page::query("after"), limit: None };
             let system = system()?;
             let mut policies = service::policies::list(&system, &viewer.caller, archived, &seek).await?;
-            // Within the page only: pages are cut in the order of the REST API.
+            // Sorts within this page only, because pagination follows the order of the REST API.
             policies.items.sort_by_cached_key(|policy| sort_key(&policy.body.name));
-            // What is archived gates nothing, and nothing is wrong with that.
+            // Archived policies don't apply, so they have no findings.
             let mut findings =
                 if archived { Vec::new() } else { service::policies::findings(&system, &viewer.caller).await? };
             let pending = service::policies::pending(&system, &viewer.caller).await?;
-            // What waits to be bound isn't told as bound nowhere.
+            // Don't report a policy as unbound while a change to it awaits approval.
             let waits = |finding: &PolicyFinding| pending.iter().any(|change| change.policy.0 == finding.policy.id);
             findings.retain(|finding| finding.code != PolicyFlaw::Unbound || !waits(finding));
             Ok::<_, Refused>((viewer, archived, policies, findings, pending))

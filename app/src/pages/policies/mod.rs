@@ -1,4 +1,4 @@
-//! Policies: list, editor, one policy with its bindings, its versions.
+//! The policy pages: list, editor, details with bindings, versions and replay.
 
 mod data;
 mod edit;
@@ -17,12 +17,12 @@ pub use versions::VersionsPage;
 
 use crate::kit::Crumb;
 
-/// The way to every page below the list.
+/// Returns the breadcrumbs for a page directly below the policy list.
 fn trail() -> Vec<Crumb> {
     vec![Crumb::new(t!(policies.title), "/approval-policies")]
 }
 
-/// The same, through one policy.
+/// Returns the breadcrumbs for a page below one policy.
 fn trail_through(name: &str, id: governance::ids::TemplateId) -> Vec<Crumb> {
     vec![Crumb::new(t!(policies.title), "/approval-policies"), Crumb::new(name, format!("/approval-policies/{id}"))]
 }

@@ -21,7 +21,6 @@ use crate::server_functions::policies::preview::PreviewPolicy;
 use crate::session::system;
 use crate::{Refused, page};
 
-/// The editor of a new policy.
 #[component]
 pub fn NewPolicyPage() -> impl IntoView {
     page::inside(
@@ -37,7 +36,7 @@ pub fn NewPolicyPage() -> impl IntoView {
             let action = action.and_then(|action| options.actions.definition(action)).cloned();
             let form = returned();
             let replay = data::replay(None, &form).await;
-            // What cannot be saved is told beside its field.
+            // Ignore errors here, because the form shows validation errors next to their fields.
             let comparison = match form.refused {
                 Some(_) => compared(None, PolicyForm::from(&form).body_without_new_teams()).await.ok(),
                 None => None,
@@ -53,7 +52,7 @@ pub fn NewPolicyPage() -> impl IntoView {
             };
             let start = studio.start(&mut stored, creates_teams);
             let draft = studio.draft(&form, &stored, &start);
-            // Who has begun to write doesn't start anew by mistake.
+            // Hide the presets after a submission, so that no one discards their input by mistake.
             let presets = form.refused.is_none().then(|| {
                 view! { <Disclosure summary=t!(policies.examples_title)><Presets chosen /></Disclosure> }
             });
@@ -84,13 +83,13 @@ pub fn NewPolicyPage() -> impl IntoView {
     )
 }
 
-/// The form as it came back from saving, or from its preview.
+/// Returns the form as it was submitted to create or preview the policy.
 fn returned() -> Filled {
     let form = form::of::<CreatePolicy>();
     if form.refused.is_some() { form } else { form::of::<PreviewPolicy>() }
 }
 
-/// A policy for one action. If that can be aimed at more than environments, it applies everywhere.
+/// Returns a new policy for one action. It has organization scope if the action can target more than environments.
 fn about(action: &Definition) -> PolicyBody {
     let scope = if *action.targets == [Scope::Environment] { "" } else { Scope::Organization.word() };
     PolicyBody {

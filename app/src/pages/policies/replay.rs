@@ -1,4 +1,4 @@
-//! `/approval-policies/{id}/replay`: what a version would have done to the requests of the last days.
+//! `/approval-policies/{id}/replay`: shows how a policy version would have affected recent requests.
 
 use governance::ids::TemplateId;
 use governance::wire::policies::PolicyView;
@@ -17,12 +17,11 @@ use crate::{Refused, page};
 struct Replayed {
     policy: PolicyView,
     wanted: ReplayBody,
-    /// What it would have done, or why that cannot be told.
+    /// The replay's result, or the validation errors of `options`.
     outcome: Result<ReplayView, Refused>,
     moment: Moment,
 }
 
-/// A replay of one policy.
 #[component]
 pub fn ReplayPage() -> impl IntoView {
     page::inside(load(), body)

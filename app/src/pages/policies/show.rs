@@ -1,4 +1,4 @@
-//! `/approval-policies/{id}`: one policy in words, its bindings, its versions.
+//! `/approval-policies/{id}`: a policy's summary, bindings and recent versions.
 
 use governance::analysis::{PolicyFinding, PolicyFlaw};
 use governance::ids::{OrganizationId, TemplateId};
@@ -30,15 +30,16 @@ use crate::{Refused, page};
 
 struct PolicyPageData {
     policy: PolicyView,
-    /// The last versions.
+    /// The most recent versions.
     versions: Vec<VersionView>,
-    /// The resources that it is not bound to yet.
+    /// The resources that the policy isn't bound to yet.
     unbound: Vec<Choice>,
+    /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
-    /// How many pending requests are under an older version.
+    /// The number of pending requests that use an older version.
     older: u64,
     findings: Vec<PolicyFinding>,
-    /// The changes of all policies that wait for approval.
+    /// Changes to any policy that await approval.
     pending: Vec<PendingChange>,
     organization: OrganizationId,
     manages: bool,
@@ -46,7 +47,6 @@ struct PolicyPageData {
     moment: Moment,
 }
 
-/// One policy.
 #[component]
 pub fn PolicyPage() -> impl IntoView {
     page::inside(load(), body)
@@ -115,7 +115,7 @@ fn body(data: PolicyPageData) -> impl IntoView {
         can_invite,
         moment,
     } = data;
-    // The change that the reader just asked for is told already.
+    // The change that the viewer just submitted has its own notice.
     pending.retain(|change| waiting.as_ref().is_none_or(|request| request.id != change.request));
     let (id, name, archived) = (policy.id, policy.body.name.clone(), policy.archived);
     let level = policy.body.scope.parse().unwrap_or(Scope::Organization);
@@ -123,7 +123,7 @@ fn body(data: PolicyPageData) -> impl IntoView {
         <Badge icon=glyph(level)>{title(level)}</Badge>
         {archived.then(|| view! { <Badge icon=Glyph::Archive>{t!(policies.archived)}</Badge> })}
     };
-    // That it is bound to nothing stands where its bindings would.
+    // The empty bindings card already says that the policy is unbound.
     findings.retain(|finding| finding.code != PolicyFlaw::Unbound);
     let (bound, all) = (policy.bindings.len(), policy.version);
     let (reasons, in_vain) = (policy.infeasible.clone(), policy.in_vain.clone());

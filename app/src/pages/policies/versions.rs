@@ -1,5 +1,5 @@
-//! `/approval-policies/{id}/versions`: who changed what, when, by pages (`?after=51`); `?from=2&to=5`
-//! compares two of them.
+//! `/approval-policies/{id}/versions`: a policy's version history, paginated with `?after=51`. `?from=2&to=5` compares
+//! two versions.
 
 use governance::Permission;
 use governance::ids::TemplateId;
@@ -28,7 +28,7 @@ struct VersionsPageData {
     moment: Moment,
 }
 
-/// The versions of a policy, the newest first.
+/// The versions of a policy, newest first.
 #[component]
 pub fn VersionsPage() -> impl IntoView {
     page::inside(load(), body)

@@ -1,4 +1,4 @@
-//! The fields of a new request: as they were typed, or taken over from an earlier one.
+//! The values and picker choices of the new request form.
 
 use governance::Payload;
 use governance::wire::directory::{ClusterView, ProjectView};
@@ -10,7 +10,7 @@ use crate::components::requests::can_ask;
 use crate::form::Filled;
 use crate::kit::Choice;
 
-/// What the form holds.
+/// The values of the new request form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fields {
     pub action: String,
@@ -19,13 +19,15 @@ pub struct Fields {
     pub cluster: String,
     pub reason: String,
     pub media_type: String,
+    /// The payload's text.
     pub text: String,
+    /// The current content that the payload replaces, for the diff.
     pub before: String,
     pub resubmission_of: String,
 }
 
 impl Fields {
-    /// What an earlier request asked for.
+    /// Copies the values of an earlier request, to resubmit it.
     pub fn of(earlier: &Detail, projects: &[ProjectView]) -> Self {
         let request = &earlier.request;
         let target = request.target.body();
@@ -38,7 +40,7 @@ impl Fields {
         };
         Self {
             action: if can_ask(request.action) { request.action.key().to_owned() } else { String::new() },
-            // An environment brings its project along.
+            // The environment's id implies its project.
             project: target.project.filter(|_| environment.is_none()).unwrap_or_default(),
             environment: environment.map(|environment| environment.id.to_string()).unwrap_or_default(),
             cluster: target.cluster.unwrap_or_default(),
@@ -50,7 +52,7 @@ impl Fields {
         }
     }
 
-    /// What was typed, where the form came back; otherwise these.
+    /// Overrides these values with the submitted ones, if the form was submitted.
     pub fn typed(self, form: &Filled) -> Self {
         let value = |name: &str, stored: &str| form.value(name, stored);
         Self {
@@ -66,28 +68,27 @@ impl Fields {
         }
     }
 
-    /// The target that is meant.
     pub fn target(&self) -> TargetBody {
         TargetBody::from_form(&self.project, &self.environment, &self.cluster)
     }
 }
 
-/// The actions that can be requested here, by category, with their risk.
+/// Returns the actions that this form can request, grouped by category and labeled with their risk.
 pub fn actions() -> Vec<Choice> {
     actions::choices(|definition| can_ask(definition.action))
 }
 
-/// Every action, by category, with its risk.
+/// Returns all actions, grouped by category and labeled with their risk.
 pub fn every_action() -> Vec<Choice> {
     actions::choices(|_| true)
 }
 
-/// Projects, by slug.
+/// Returns the projects as choices whose values are slugs.
 pub fn projects(projects: &[ProjectView]) -> Vec<Choice> {
     projects.iter().map(|project| Choice::new(project.slug.clone(), named(&project.slug, &project.name))).collect()
 }
 
-/// Environments, by id, under their project.
+/// Returns the environments as choices whose values are ids, grouped by project.
 pub fn environments(projects: &[ProjectView]) -> Vec<Choice> {
     let of = |project: &ProjectView| {
         let slug = project.slug.clone();
@@ -105,7 +106,7 @@ pub fn environments(projects: &[ProjectView]) -> Vec<Choice> {
     projects.iter().flat_map(of).collect()
 }
 
-/// Clusters, by slug.
+/// Returns the clusters as choices whose values are slugs.
 pub fn clusters(clusters: &[ClusterView]) -> Vec<Choice> {
     clusters.iter().map(|cluster| Choice::new(cluster.slug.clone(), named(&cluster.slug, &cluster.name))).collect()
 }

@@ -1,4 +1,4 @@
-//! Asking for an action.
+//! The page that opens a new request, and its form fields.
 
 pub(super) mod fields;
 mod new;

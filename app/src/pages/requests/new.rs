@@ -1,4 +1,4 @@
-//! Asking for an action: what, where, why, and what will change.
+//! `/requests/new`: the form that opens a request with an action, target, reason and payload.
 
 use governance::Permission;
 use governance::ids::RequestId;
@@ -19,10 +19,10 @@ use crate::server_functions::requests::{Foreseen, OpenRequest, foreseen};
 use crate::session::{system, viewer};
 use crate::{Refused, page};
 
-/// The id of the form, for the part that follows it.
+/// The form's element id, which the live preview uses to watch its fields.
 const FORM: &str = "new-request";
 
-/// The fields with their labels, in the order of the form.
+/// The field names and their labels, in form order.
 const LABELS: [(&str, &str); 9] = [
     ("action", t!(new_request.action_label)),
     ("target.environment", t!(new_request.environment_label)),
@@ -40,14 +40,13 @@ struct New {
     form: Filled,
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
+    /// The initial preview of the gate's decision. `None` until an action is chosen.
     first: Option<Result<Foreseen, Refused>>,
-    /// The number of the request that is asked for again.
+    /// The number of the request that is being resubmitted.
     earlier: Option<u64>,
-    /// Whether the reader can define actions.
     defines: bool,
 }
 
-/// `/requests/new`
 #[component]
 pub fn NewRequestPage() -> impl IntoView {
     page::inside(
@@ -120,7 +119,7 @@ fn show(data: New) -> impl IntoView {
     }
 }
 
-/// What is wrong with the form as a whole, and which fields are.
+/// Renders the form's general error, or a summary of its field errors.
 fn problems(form: &Filled) -> Option<impl IntoView + use<>> {
     let refused = form.refused.clone().filter(|refused| !refused.message.is_empty())?;
     if refused.errors.is_empty() {

@@ -1,4 +1,4 @@
-//! What the page of a resource shows.
+//! Loads the data for a resource's page.
 
 use governance::Permission;
 use governance::ids::MemberId;
@@ -20,28 +20,25 @@ use crate::pages::waiting::waiting;
 use crate::session::{system, viewer};
 use crate::{Refused, page};
 
-/// All that the page shows.
 pub(super) struct Shown {
     pub(super) found: Found,
+    /// The bound policies at each scope that contains the resource.
     pub(super) levels: Vec<Level>,
-    /// The policies that could be bound here.
+    /// The policies that can still be bound to this resource.
     pub(super) unbound: Vec<Choice>,
-    /// Who froze it.
+    /// The name of the member who froze the environment.
     pub(super) frozen_by: Option<String>,
     pub(super) recent: Vec<RequestView>,
+    /// The approval request for the change that the viewer just submitted.
     pub(super) waiting: Option<RequestView>,
     pub(super) me: MemberId,
     pub(super) manages: bool,
     pub(super) moment: Moment,
 }
 
-/// How many requests stand on the page.
 const RECENT: u64 = 8;
 
-/// Loads it.
-///
-/// # Errors
-/// 404 for an address at which no resource stands.
+/// Loads the resource named in the URL, with its policies and recent requests.
 pub(super) async fn load() -> Result<Shown, Refused> {
     let kind: Scope = page::param("kind")?;
     let id: Uuid = page::param("id")?;

@@ -1,4 +1,4 @@
-//! Finding a resource of any kind, and where it stands.
+//! Looks up a resource of any kind, with the scopes that contain it.
 
 use governance::Scope;
 use governance::ids::{ClusterId, EnvironmentId, OrganizationId, ProjectId};
@@ -14,25 +14,24 @@ use crate::components::policies::scope::{glyph, resource_path};
 use crate::components::resources::Sight;
 use crate::components::settings::labels_in_words;
 
-/// A resource, the places at which it stands, and what belongs to it.
+/// A resource, with the scopes that contain it and its related resources.
 pub(super) struct Found {
     pub(super) kind: Scope,
     pub(super) id: Uuid,
-    /// "api / production", or the organization's name.
+    /// The display name, such as "api / production".
     pub(super) name: String,
-    /// From the widest: level, id (none for the organization) and name.
+    /// The scopes whose policies apply, widest first, as (scope, id, name). The organization has no id.
     pub(super) places: Vec<(Scope, Option<Uuid>, String)>,
+    /// Labels and values to show as plain text.
     pub(super) plain: Vec<(&'static str, String)>,
+    /// Links to related resources, grouped under labels.
     pub(super) related: Vec<(&'static str, Vec<Sight>)>,
     pub(super) freeze: Option<Freeze>,
-    /// Where it is changed.
+    /// The path of the resource's settings page.
     pub(super) settings: String,
 }
 
-/// Finds it.
-///
-/// # Errors
-/// 404 when the organization has none of this kind and id.
+/// Loads the resource of this kind and id from the caller's organization.
 pub(super) async fn find(system: &System, caller: &Caller, kind: Scope, id: Uuid) -> Result<Found, Refused> {
     let organization = directory::organization::show(system, caller).await?.name;
     let widest = (Scope::Organization, None, organization.clone());

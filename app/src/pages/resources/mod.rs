@@ -1,4 +1,4 @@
-//! Resources: what gates each.
+//! The page that shows which policies apply to a resource.
 
 mod data;
 mod found;

@@ -1,4 +1,4 @@
-//! `/resources/{kind}/{id}`: what gates this?
+//! `/resources/{kind}/{id}`: the policies that apply to a resource, and its recent requests.
 
 use governance::ids::MemberId;
 use governance::policy::Scope;
@@ -19,7 +19,6 @@ use crate::moment::Moment;
 use crate::page;
 use crate::server_functions::bindings::bind::Bind;
 
-/// What gates one resource.
 #[component]
 pub fn ResourcePage() -> impl IntoView {
     page::inside(load(), body)
@@ -72,7 +71,7 @@ fn body(shown: Shown) -> impl IntoView {
     }
 }
 
-/// The form that binds a policy here, folded away until it's used.
+/// Renders the form that binds a policy to this resource. The form is collapsed unless it has errors.
 fn bind(kind: Scope, id: Uuid, unbound: Vec<Choice>, next: String) -> AnyView {
     if unbound.is_empty() {
         return view! {

@@ -1,4 +1,4 @@
-//! What was found, in groups of links.
+//! Renders search results as groups of links.
 
 use governance::Place;
 use governance::action::CustomAction;
@@ -19,10 +19,10 @@ use crate::kit::{Glyph, Icon};
 use crate::pages::link::link;
 use crate::session::Viewer;
 
-/// How much of a reason stands beside a request, in characters.
+/// The length of the reason excerpt next to a request.
 const REASON_MOST: usize = 120;
 
-/// One thing that was found.
+/// One search result.
 struct Hit {
     href: String,
     glyph: Glyph,
@@ -36,7 +36,7 @@ impl Hit {
     }
 }
 
-/// The groups, the best matches first. Without a text, the pages to go to.
+/// The grouped results, best matches first. Without a query, it lists the pages that the viewer can open.
 #[component]
 pub fn Results(viewer: Viewer, text: String, found: Found) -> impl IntoView {
     let words = Words::of(&text);
@@ -83,7 +83,7 @@ pub fn Results(viewer: Viewer, text: String, found: Found) -> impl IntoView {
     }
 }
 
-/// Where more can be found.
+/// Returns a group of links that run the same search in decided requests and in the manual.
 fn elsewhere(text: &str) -> (&'static str, Vec<Hit>) {
     let decided = link("/approvals", &[("view", Some("decided")), ("q", Some(text))]);
     let manual = link("/docs/search", &[("q", Some(text))]);

@@ -1,5 +1,5 @@
-//! `/search`: finds requests, policies, people, resources and pages. `public/search-dialog.js` shows what this page finds over
-//! any other page.
+//! `/search`: finds requests, policies, people, resources and pages. `public/search-dialog.js` shows the same results
+//! in a dialog on any other page.
 
 mod found;
 mod places;
@@ -15,7 +15,7 @@ use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 use found::Results;
 
-/// `/search?q=…`; without a text, the pages to go to.
+/// `/search?q=…`. Without a query, it lists the pages that the viewer can open.
 #[component]
 pub fn SearchPage() -> impl IntoView {
     page::inside(load(), body)

@@ -1,4 +1,4 @@
-//! The pages that a search finds.
+//! The app's pages that search can find.
 
 use governance::Permission;
 
@@ -6,16 +6,17 @@ use crate::components::settings::Section;
 use crate::kit::Glyph;
 use crate::session::Viewer;
 
-/// A page of the site.
+/// A page of the app.
 pub struct SitePage {
     pub title: &'static str,
-    /// What it is for. It is searched, too.
+    /// The page's purpose. Search matches this text too.
     pub says: &'static str,
     pub path: &'static str,
     pub glyph: Glyph,
 }
 
-/// Title, what it is for, path, icon, and what it takes to open it. The sections of the settings follow these.
+/// A page's title, description, path, icon and required permission. Settings sections aren't listed here, but appended
+/// by [`visible_pages`].
 type Listed = (&'static str, &'static str, &'static str, Glyph, Option<Permission>);
 
 const PAGES: [Listed; 16] = [
@@ -73,7 +74,7 @@ const PAGES: [Listed; 16] = [
     ),
 ];
 
-/// The pages that the reader can open.
+/// Returns the pages that the viewer can open.
 pub fn open_to(viewer: &Viewer) -> impl Iterator<Item = SitePage> {
     let pages = PAGES.into_iter().filter(move |(.., needs)| needs.is_none_or(|needed| viewer.may(needed)));
     let pages = pages.map(|(title, says, path, glyph, _)| SitePage { title, says, path, glyph });

@@ -1,4 +1,4 @@
-//! `/settings/email`.
+//! `/settings/email`: the status of email delivery.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -12,7 +12,6 @@ use crate::server_functions::email::{RetryMails, TestMail};
 use crate::session::{Viewer, system};
 use crate::{Refused, form, page};
 
-/// Email delivery status.
 #[component]
 pub fn EmailPage() -> impl IntoView {
     page::inside(
@@ -31,7 +30,7 @@ fn body(viewer: Viewer, overview: Overview) -> impl IntoView {
         None => view! { <Card flush=true><Off /></Card> }.into_any(),
         Some(from) => {
             let failures = overview.failures.clone();
-            // Somebody who just sent a test wants to see what comes of it.
+            // Refresh while emails are queued, so that someone who just sent a test sees the result.
             let again = (overview.waiting > 0).then_some("5000");
             view! {
                 <ErrorSummary title=t!(email.test_failed) errors={form::of::<TestMail>().problems(&[])} />
@@ -49,7 +48,7 @@ fn body(viewer: Viewer, overview: Overview) -> impl IntoView {
     }
 }
 
-/// What there is to do where there is no mail.
+/// The empty state that links to the setup guide when email isn't configured.
 #[component]
 fn Off() -> impl IntoView {
     view! {

@@ -1,4 +1,4 @@
-//! `/settings/environments/{id}`.
+//! `/settings/environments/{id}`: one environment.
 
 use governance::Permission;
 use governance::ids::EnvironmentId;
@@ -28,11 +28,12 @@ struct Shown {
     environment: EnvironmentView,
     frozen_by: String,
     clusters: Vec<ClusterView>,
+    /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
     moment: Moment,
 }
 
-/// One environment: its freeze, its name, cluster and labels, and its end.
+/// Shows an environment, with forms to freeze, edit and delete it.
 #[component]
 pub fn EnvironmentPage() -> impl IntoView {
     page::inside(load(), body)
@@ -120,7 +121,7 @@ fn body(shown: Shown) -> impl IntoView {
 fn EditEnvironment(
     environment: EnvironmentView,
     clusters: Vec<ClusterView>,
-    /// Whether the reader may change it where policies apply, too.
+    /// Whether the viewer can change the environment even if policies apply to it.
     may_regardless: bool,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateEnvironment>());

@@ -1,4 +1,4 @@
-//! Who carries out what is approved at a project or cluster, for the page of either.
+//! Loads the executor and recent executions for the settings page of a project or cluster.
 
 use governance::{Permission, Place};
 use service::{System, executors};
@@ -7,10 +7,9 @@ use crate::Refused;
 use crate::components::settings::executors::Executing;
 use crate::session::Viewer;
 
-/// How many executions stand on a page, beside everything else.
 const SHOWN: u64 = 5;
 
-/// Reads it for a reader who may change it; `None` for any other.
+/// Returns `None` unless the viewer has permission to manage resources.
 pub(super) async fn executing(system: &System, viewer: &Viewer, place: Place) -> Result<Option<Executing>, Refused> {
     if !viewer.may(Permission::ResourcesManage) {
         return Ok(None);

@@ -1,4 +1,4 @@
-//! `/settings/invitations`.
+//! `/settings/invitations`: invites members and lists pending invitations.
 
 use governance::Permission;
 use governance::wire::Ref;
@@ -28,14 +28,14 @@ struct Shown {
     invitations: Vec<InvitationView>,
     teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,
-    /// The member who was just invited and is deactivated.
+    /// The deactivated member whose email address the viewer just tried to invite.
     deactivated: Option<MemberView>,
-    /// Whether people also get their links by email.
+    /// Whether invitation links are also sent by email.
     mail: bool,
     moment: Moment,
 }
 
-/// The form that invites, the address of the invitation that was just made, and those that wait.
+/// Shows the invitation form, the link of the invitation that was just created, and the pending invitations.
 #[component]
 pub fn InvitationsPage() -> impl IntoView {
     page::inside(load(), body)
@@ -54,7 +54,7 @@ async fn load() -> Result<Shown, Refused> {
     })
 }
 
-/// The deactivated member whose address was refused.
+/// Returns the deactivated member who has the email address that the form rejected, if any.
 async fn deactivated(system: &System, viewer: &Viewer) -> Result<Option<MemberView>, Refused> {
     let form = form::of::<InviteMember>();
     if form.error("email").is_none() {
@@ -100,7 +100,7 @@ fn body(shown: Shown) -> impl IntoView {
     }
 }
 
-/// The built-in role `member` is ticked, which is what it would be without any.
+/// The invitation form. It preselects the built-in role `member`, which is also the default if no role is selected.
 #[component]
 fn InviteCard(teams: Vec<Ref>, roles: Vec<OrgRoleView>, mail: bool) -> impl IntoView {
     let form = Typed::new(form::of::<InviteMember>());

@@ -10,15 +10,15 @@ use crate::kit::CodeBlock;
 use crate::session::{Viewer, system};
 use crate::{Refused, form};
 
-/// A secret that is shown once, and how to use it.
+/// A token's secret, which is shown only once, and an example command that uses it.
 pub(super) struct MadeToken {
     secret: String,
     example: String,
 }
 
 impl MadeToken {
-    /// The one that the last post made, if it made one. For a service account, the example names the person who starts
-    /// the job by their email address.
+    /// Returns the secret that the last form submission created, if any. For a service account, `started_by` is the
+    /// email address that the example uses for the member who starts the job.
     pub(super) async fn load(viewer: &Viewer, started_by: Option<&str>) -> Result<Option<Self>, Refused> {
         let Some(secret) = form::secret() else { return Ok(None) };
         let system = system()?;
@@ -28,7 +28,7 @@ impl MadeToken {
     }
 }
 
-/// The secret, and a command to try it.
+/// Shows the secret and a command to try it.
 #[component]
 pub(super) fn MadeTokenCard(made: MadeToken) -> impl IntoView {
     let MadeToken { secret, example } = made;

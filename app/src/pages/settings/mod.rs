@@ -1,4 +1,5 @@
-//! The settings of an organization. Every member may look at the directory; forms are shown to those who may use them.
+//! An organization's settings pages. Every member can view the directory, but forms appear only with the matching
+//! permission.
 
 mod actions;
 mod clusters;
@@ -40,10 +41,7 @@ use governance::Permission;
 use crate::Refused;
 use crate::session::{Viewer, viewer};
 
-/// The reader, for a page that makes no sense without the permission.
-///
-/// # Errors
-/// 403 without it.
+/// Returns the viewer if they have the permission `needed`, and fails with 403 otherwise.
 async fn reader_with(needed: Permission) -> Result<Viewer, Refused> {
     let viewer = viewer().await?;
     if viewer.may(needed) { Ok(viewer) } else { Err(service::Error::Forbidden(needed).into()) }

@@ -1,4 +1,4 @@
-//! `/settings/organization`.
+//! `/settings/organization`: settings that apply to the whole organization.
 
 use governance::wire::directory::OrganizationView;
 use governance::{Permission, Superseding};
@@ -22,7 +22,7 @@ use crate::{Refused, form, page};
 
 const ZONES: &str = "zones";
 
-/// Name, zone and time limits.
+/// Shows the organization's name, time zone, time limits, retention and message settings.
 #[component]
 pub fn OrganizationPage() -> impl IntoView {
     page::inside(
@@ -82,7 +82,7 @@ fn OrganizationFacts(organization: OrganizationView) -> impl IntoView {
     }
 }
 
-/// What becomes of older requests, in a few words and in a sentence.
+/// Returns the label and hint for a way of superseding older requests.
 fn meaning(superseding: Superseding) -> (&'static str, &'static str) {
     match superseding {
         Superseding::Mark => (t!(organization.mark_older), t!(organization.mark_older_hint)),

@@ -1,4 +1,4 @@
-//! `/settings`: the sections that the reader can open.
+//! `/settings`: the sections that the viewer can open.
 
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -9,7 +9,7 @@ use crate::kit::{Icon, PageHeader};
 use crate::page;
 use crate::session::viewer;
 
-/// A card for each section.
+/// Shows a card for each section.
 #[component]
 pub fn SettingsPage() -> impl IntoView {
     page::inside(viewer(), |viewer| {

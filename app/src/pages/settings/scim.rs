@@ -1,4 +1,4 @@
-//! The cards for SCIM on `/settings/single-sign-on`.
+//! The SCIM cards on `/settings/single-sign-on`.
 
 use governance::wire::directory::OrgRoleView;
 use governance::wire::single_sign_on::{ProviderView, ScimView};
@@ -13,7 +13,7 @@ use crate::kit::{Button, Card, Chip, CopyButton, Dialog, ErrorSummary, Fact, Fac
 use crate::moment::Moment;
 use crate::server_functions::single_sign_on::{ConnectScim, DisconnectScim};
 
-/// What the last post led to: a new token, or why nothing changed.
+/// Shows the result of the last SCIM form submission: a new token or an error.
 #[component]
 pub(super) fn ScimOutcome(url: Option<String>) -> impl IntoView {
     let token = form::secret().zip(url).map(|(secret, url)| {
@@ -40,7 +40,7 @@ pub(super) fn ScimOutcome(url: Option<String>) -> impl IntoView {
     }
 }
 
-/// A card for each provider.
+/// Shows a SCIM card for each identity provider.
 #[component]
 pub(super) fn ScimCards(
     providers: Vec<ProviderView>,
@@ -91,6 +91,7 @@ fn status(scim: ScimView, moment: &Moment) -> impl IntoView + use<> {
     }
 }
 
+/// The buttons and dialogs that replace the SCIM token or turn SCIM off.
 #[component]
 fn Manage(id: String, scim: ScimView, roles: Vec<OrgRoleView>) -> impl IntoView {
     let (replace, off) = (format!("{id}-replace"), format!("{id}-off"));
@@ -133,7 +134,7 @@ fn TokenForm(
     provider: String,
     roles: Vec<OrgRoleView>,
     role: Option<String>,
-    /// Its buttons.
+    /// The form's buttons.
     children: Children,
 ) -> impl IntoView {
     view! {

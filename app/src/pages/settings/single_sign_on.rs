@@ -1,4 +1,4 @@
-//! `/settings/single-sign-on`.
+//! `/settings/single-sign-on`: join rules, group mappings and SCIM.
 
 use governance::Permission;
 use governance::people::OWNER;
@@ -39,13 +39,13 @@ struct Shown {
     rules: SignOnView,
     teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,
-    /// Whether a login can name groups, by which people can then join.
+    /// Whether any provider sends groups at login, so that people can join by group.
     joins_by_group: bool,
     is_owner: bool,
     moment: Moment,
 }
 
-/// Who can join by themselves, and what the groups of providers give.
+/// Shows the rules that let people join without an invitation, and the teams and org roles that provider groups grant.
 #[component]
 pub fn SingleSignOnPage() -> impl IntoView {
     page::inside(load(), body)
@@ -53,7 +53,7 @@ pub fn SingleSignOnPage() -> impl IntoView {
 
 async fn load() -> Result<Shown, Refused> {
     let (system, viewer) = (system()?, reader_with(Permission::OrganizationManage).await?);
-    // Owners are made by hand.
+    // Rules can't grant the owner role, so don't offer it.
     let roles = org_roles::list(&system, &viewer.caller).await?.into_iter();
     let own = members::show(&system, &viewer.caller, viewer.caller.member).await?.org_roles;
     Ok(Shown {
@@ -137,7 +137,7 @@ fn body(shown: Shown) -> impl IntoView {
     }
 }
 
-/// What there is to do where the server has no provider.
+/// The empty state that links to the setup guide when the server has no identity provider.
 #[component]
 fn Off() -> impl IntoView {
     view! {
@@ -151,7 +151,8 @@ fn Off() -> impl IntoView {
     }
 }
 
-/// A provider's issuer by its name; one that the server no longer has is named by it.
+/// Returns the issuer of the provider called `name`. If the provider is no longer configured, `name` is already its
+/// issuer.
 fn issuer(name: &str, providers: &[ProviderView]) -> String {
     providers.iter().find(|provider| provider.name == name).map_or(name, |provider| &provider.issuer).to_owned()
 }
@@ -204,7 +205,7 @@ fn Remove(action: &'static str, id: String, label: String) -> impl IntoView {
     }
 }
 
-/// The provider that a rule is for: to choose, where there are several.
+/// The field for a rule's provider. It's hidden if there is only one provider.
 #[component]
 fn ProviderField(form: Typed, id: &'static str, providers: Vec<ProviderView>) -> impl IntoView {
     let choices: Vec<_> = providers.into_iter().map(|provider| Choice::new(provider.issuer, provider.name)).collect();
@@ -219,7 +220,8 @@ fn ProviderField(form: Typed, id: &'static str, providers: Vec<ProviderView>) ->
     }
 }
 
-/// What is wrong with a form, linked to its fields: the page has two for a provider and two for a group.
+/// Returns the form's errors, linked to their fields. Two forms have a provider and a group field, so those ids start
+/// with `prefix`.
 fn problems(form: Typed, start: &str) -> Vec<(String, String)> {
     let linked = |(field, says): (String, String)| match field.as_str() {
         "provider" | "group" => (format!("{start}-{field}"), says),
@@ -228,7 +230,7 @@ fn problems(form: Typed, start: &str) -> Vec<(String, String)> {
     form.problems(&LABELS).into_iter().map(linked).collect()
 }
 
-/// The org role of people who join. If none is `chosen`, it's member.
+/// The picker for the org role that new members get. Defaults to `member` if `chosen` is empty.
 #[component]
 pub(super) fn RoleSelect(roles: Vec<OrgRoleView>, chosen: String) -> impl IntoView {
     let usual = roles.iter().find(|role| chosen.is_empty() && role.built_in && role.name == "member");

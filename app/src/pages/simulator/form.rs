@@ -1,4 +1,4 @@
-//! The form of the simulator. It is sent as an address, and works without JavaScript.
+//! The simulator's form. It submits with GET and works without JavaScript.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use crate::components::people::PeopleList;
 use crate::kit::{Button, Card, Choice, Field, FormRow, Glyph, LinkButton, Select, Size, TextArea, TextInput, Variant};
 use crate::pages::requests::fields;
 
-/// What the form offers.
+/// The data for the form's pickers.
 pub struct Choices {
     pub members: Vec<MemberView>,
     pub projects: Vec<ProjectView>,
@@ -20,12 +20,12 @@ pub struct Choices {
     pub zone: Tz,
 }
 
-/// Request to test, and the reviews so far.
+/// The form for the request to simulate and its reviews.
 #[component]
 pub fn SimulatorForm(
     wanted: Wanted,
     choices: Choices,
-    /// What is wrong, by field.
+    /// Error messages by field name.
     errors: BTreeMap<String, String>,
 ) -> impl IntoView {
     let Choices { members, projects, clusters, zone } = choices;
@@ -41,7 +41,7 @@ pub fn SimulatorForm(
     let when = wanted.local(zone);
     view! {
         <form method="get" action="/simulator" class="form" id="simulation">
-            // Enter in a field presses the first button, which would otherwise add or remove a review.
+            // Pressing Enter in a field activates the first button, which would otherwise add or remove a review.
             <button class="sr-only" tabindex="-1" aria-hidden="true"></button>
             <PeopleList id="everyone" people />
             <Card title=t!(simulator.request_title)>
@@ -85,7 +85,7 @@ pub fn SimulatorForm(
     }
 }
 
-/// The reviews as rows, and empty ones to add.
+/// Renders a row for each review, followed by empty rows for new ones.
 fn reviews(wanted: &Wanted, errors: &BTreeMap<String, String>) -> impl Iterator<Item = AnyView> {
     let given = wanted.reviews.iter().cloned().map(Some);
     let rows = given.chain(std::iter::repeat_n(None, wanted.blank)).collect::<Vec<_>>();

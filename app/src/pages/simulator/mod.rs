@@ -1,4 +1,4 @@
-//! The simulator: what would happen if somebody asked for an action.
+//! The simulator, which shows what would happen if someone requested an action.
 
 mod form;
 mod show;

@@ -1,4 +1,4 @@
-//! `/simulator`: who, what, where, when → the verdict with the reason for every policy.
+//! `/simulator`: simulates a request, and explains the result for each policy.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ use crate::pages::people::everyone;
 use crate::session::{system, viewer};
 use crate::{Refused, page};
 
-/// The fields with their labels, in the order of the form, by the names that errors have.
+/// The form's fields in order, as (field name in errors, element id, label).
 const LABELS: [(&str, &str, &str); 8] = [
     ("actor", "actor", t!(simulator.requester_label)),
     ("action", "action", t!(simulator.action_label)),
@@ -35,12 +35,11 @@ const LABELS: [(&str, &str, &str); 8] = [
 struct Simulated {
     wanted: Wanted,
     choices: Choices,
-    /// What would happen, once an action was chosen.
+    /// The simulation's result or its field errors. `None` until an action is chosen.
     outcome: Option<Result<SimulationView, BTreeMap<String, String>>>,
     moment: Moment,
 }
 
-/// `/simulator`
 #[component]
 pub fn SimulatorPage() -> impl IntoView {
     page::inside(load(), show)
@@ -67,7 +66,7 @@ async fn load() -> Result<Simulated, Refused> {
     Ok(Simulated { wanted, choices, outcome, moment })
 }
 
-/// What the address asks for; with `request` or `policy` in it, what these suggest.
+/// Reads the input from the query string. Without an action, prefills it from `?request=` or `?policy=`.
 async fn wanted(system: &System, caller: &Caller, zone: Tz) -> Result<Wanted, Refused> {
     let typed = Wanted::read();
     if !typed.action.is_empty() {
@@ -85,7 +84,7 @@ async fn wanted(system: &System, caller: &Caller, zone: Tz) -> Result<Wanted, Re
     Ok(typed)
 }
 
-/// Something that a policy protects, where it is bound.
+/// Prefills the input with the policy's first action and first binding.
 async fn suggested(system: &System, caller: &Caller, id: TemplateId, typed: Wanted) -> Result<Wanted, Refused> {
     use governance::Scope;
     let policy = policies::show(system, caller, id).await?;
@@ -103,7 +102,7 @@ async fn suggested(system: &System, caller: &Caller, id: TemplateId, typed: Want
     })
 }
 
-/// What would happen, or which fields are wrong.
+/// Runs the simulation. The inner `Err` holds error messages by field name.
 async fn outcome(
     system: &System,
     caller: &Caller,
@@ -129,7 +128,7 @@ fn show(data: Simulated) -> impl IntoView {
         None => (None, BTreeMap::new()),
     };
     let problems = problems(&errors);
-    // On a phone the answer comes before the form that asked for it.
+    // On phones, the result comes before the form.
     let (place, jump) = if result.is_some() {
         let jump = view! { <a class="link justify-self-start lg:hidden" href="#simulation">{t!(simulator.change_request)}</a> };
         ("max-lg:order-first", Some(jump))
@@ -167,7 +166,7 @@ fn show(data: Simulated) -> impl IntoView {
     }
 }
 
-/// Every error with the label of its field, in the order of the form.
+/// Returns each error as (element id, labeled message), in form order.
 fn problems(errors: &BTreeMap<String, String>) -> Vec<(String, String)> {
     let place = |field: &str| LABELS.iter().position(|(name, ..)| *name == field).unwrap_or(LABELS.len());
     let mut errors: Vec<_> = errors.iter().collect();
@@ -179,7 +178,7 @@ fn problems(errors: &BTreeMap<String, String>) -> Vec<(String, String)> {
     errors.into_iter().map(labelled).collect()
 }
 
-/// The id of the field behind `reviews[0].by`, and the error with its label.
+/// Returns the element id and labeled message for an error in a field such as `reviews[0].by`.
 fn reviewer(field: &str, message: &str) -> (String, String) {
     let index = field.strip_prefix("reviews[").and_then(|rest| rest.split(']').next()?.parse::<usize>().ok());
     match index {

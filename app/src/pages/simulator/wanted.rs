@@ -1,4 +1,4 @@
-//! What is to be tried: all of it stands in the address, so that a simulation can be shared as a link.
+//! The simulator's input. All of it is in the query string, so that a simulation can be shared as a link.
 
 use chrono::{DateTime, NaiveDateTime, TimeDelta, TimeZone};
 use governance::Timestamp;
@@ -12,33 +12,32 @@ use leptos_router::hooks::use_query_map;
 
 use crate::page;
 
-/// What the address asks for.
+/// The values of the simulator's form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
-    /// A member by id, email address or name.
+    /// The requester's id, email address or name.
     pub actor: String,
     pub action: String,
     pub project: String,
-    /// By id, or by name within the project.
+    /// The environment's id, or its name within the project.
     pub environment: String,
     pub cluster: String,
     pub reason: String,
-    /// A local time of the organization's zone, or an instant.
+    /// A local time in the organization's time zone, or an RFC 3339 timestamp.
     pub at: String,
-    /// Who reviewed, and how.
+    /// The reviews, as (reviewer, verdict).
     pub reviews: Vec<(String, String)>,
-    /// How many empty rows for reviews are wanted besides.
+    /// The number of empty review rows to add to the form.
     pub blank: usize,
 }
 
-/// More rows than this are not offered.
 const MOST_ROWS: usize = 30;
 
-/// How a local time stands in a field.
+/// The value format of a `datetime-local` input.
 const LOCAL: &str = "%Y-%m-%dT%H:%M";
 
 impl Wanted {
-    /// Reads the address of the page. `remove` is the number of the review that is taken away.
+    /// Reads the input from the query string. `?remove=` is the index of a review to drop.
     pub fn read() -> Self {
         let text = |name: &str| page::query(name).unwrap_or_default();
         let all = |name: &str| use_query_map().read_untracked().get_all(name).unwrap_or_default();
@@ -59,7 +58,7 @@ impl Wanted {
         }
     }
 
-    /// What an earlier request asked for.
+    /// Converts a simulation body, such as one built from an earlier request, to form values.
     pub fn of(body: SimulationBody, zone: Tz) -> Self {
         let word = |verdict| if verdict == Verdict::Reject { "reject" } else { "approve" };
         Self {
@@ -75,7 +74,7 @@ impl Wanted {
         }
     }
 
-    /// The same with the environment by its id, as the list of environments has it.
+    /// Resolves names to the values that the pickers use: the project's slug and the environment's id.
     #[must_use]
     pub fn with_ids(mut self, projects: &[ProjectView]) -> Self {
         let found = governance::names::find(projects.iter(), &self.project, |project| {
@@ -92,7 +91,7 @@ impl Wanted {
         self
     }
 
-    /// The body of the simulation, or what is wrong with the time.
+    /// Builds the simulation body. Fails with a message for the user if the time is invalid.
     pub fn body(&self, zone: Tz) -> Result<SimulationBody, &'static str> {
         let given = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
         let verdict = |text: &str| text.parse().unwrap_or(Verdict::Approve);
@@ -109,14 +108,14 @@ impl Wanted {
         })
     }
 
-    /// The time as its field shows it.
+    /// Formats the time for the form's field.
     pub fn local(&self, zone: Tz) -> String {
         instant(&self.at, zone).map_or_else(|_| self.at.clone(), |at| at.with_timezone(&zone).format(LOCAL).to_string())
     }
 }
 
-/// The instant of a local time. One that comes twice is the first; one that is skipped is as much
-/// later as the clocks were put on.
+/// Parses an RFC 3339 timestamp, or a local time in `zone`. An ambiguous local time resolves to its first occurrence. A
+/// time in a daylight saving gap moves forward by the length of the gap.
 fn instant(text: &str, zone: Tz) -> Result<Timestamp, &'static str> {
     if let Ok(at) = DateTime::parse_from_rfc3339(text) {
         return Ok(at.to_utc());

@@ -1,4 +1,4 @@
-//! Changing one's password.
+//! Changes the viewer's password.
 
 use leptos::prelude::*;
 use secrecy::SecretString;
@@ -7,10 +7,7 @@ use service::accounts::login::change_password as change;
 use crate::session::{login, session_id, system};
 use crate::{Refused, form};
 
-/// Changes the password and ends every other session.
-///
-/// # Errors
-/// 422 with the fields `oldPassword` and `newPassword`; 429 after too many attempts.
+/// Changes the password and ends every other session. Attempts are rate limited.
 #[server(endpoint = "accounts/change-password")]
 pub async fn change_password(
     #[server(default)]
@@ -29,7 +26,8 @@ pub async fn change_password(
     Ok(())
 }
 
-/// The form's names of the fields: what is not named like a password would be kept while the form comes back.
+/// Maps the service's error fields to the form's field names. Those must contain "password", or their values would be
+/// stored to refill the form after an error.
 fn named_as_here(mut refused: Refused) -> Refused {
     for (theirs, ours) in [("old", "oldPassword"), ("new", "newPassword")] {
         if let Some(message) = refused.errors.remove(theirs) {

@@ -1,4 +1,4 @@
-//! The reader's email address: verifying it, and changing it.
+//! Verifies and changes the viewer's email address.
 
 use leptos::prelude::*;
 use secrecy::SecretString;
@@ -7,10 +7,7 @@ use service::accounts::email;
 use crate::session::{login, system, visit};
 use crate::{Refused, form};
 
-/// Mails a link that verifies the reader's address.
-///
-/// # Errors
-/// 401; 409 where it is verified already, or the server sends no email; 429 after too many attempts.
+/// Emails a link that verifies the viewer's address.
 #[server(endpoint = "accounts/request-verification")]
 pub async fn request_verification() -> Result<(), Refused> {
     let email = email::request_verification(&system()?, login().await?).await?;
@@ -18,11 +15,8 @@ pub async fn request_verification() -> Result<(), Refused> {
     Ok(())
 }
 
-/// Mails a link to another address, which the reader has once they open it. Without a password, they confirmed lately that it's them.
-///
-/// # Errors
-/// 401; 422 with the fields `newEmail` and `emailPassword`; 409 where the server sends no email, and without a password or a
-/// confirmation; 429 after too many attempts.
+/// Emails a link to the new address. The change takes effect when the viewer opens the link. A viewer without a
+/// password must have confirmed their identity recently.
 #[server(endpoint = "accounts/change-email")]
 pub async fn change_email(
     #[server(default)]
@@ -44,7 +38,7 @@ fn sent_to(email: &str) -> String {
     t!(account.link_sent, email)
 }
 
-/// The page has other fields for an address and a password.
+/// Maps the service's error fields to this form's names, because the page has other email and password fields.
 fn named_as_here(mut refused: Refused) -> Refused {
     for (theirs, ours) in [("email", "newEmail"), ("password", "emailPassword")] {
         if let Some(message) = refused.errors.remove(theirs) {
@@ -54,10 +48,8 @@ fn named_as_here(mut refused: Refused) -> Refused {
     refused
 }
 
-/// Verifies an address with the link that was mailed to it. The reader has it from now on.
-///
-/// # Errors
-/// 401; 404 where the link doesn't work, no longer, or not for the reader; 409 where the address has another account by now.
+/// Verifies an address with the secret from the emailed link, and makes it the viewer's address. Fails with 409 if
+/// another account has taken the address in the meantime.
 #[server(endpoint = "accounts/verify-email")]
 pub async fn verify_email(secret: String) -> Result<(), Refused> {
     let email = email::verify(&system()?, login().await?, &secret).await?;

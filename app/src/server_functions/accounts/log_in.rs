@@ -1,4 +1,4 @@
-//! Logging in.
+//! Logs in with an email address and password.
 
 use leptos::prelude::*;
 use secrecy::SecretString;
@@ -7,10 +7,8 @@ use service::accounts::login;
 use crate::session::{address, sign_in, system};
 use crate::{Refused, form, page};
 
-/// Logs in, and leads to `next` where that is a page of this site.
-///
-/// # Errors
-/// 422 with one sentence for a wrong address and a wrong password alike; 429 after too many attempts.
+/// Logs in, and redirects to `next` if that is a local path. An unknown email address and a wrong password get the same
+/// error. Attempts are rate limited.
 #[server(endpoint = "accounts/log-in")]
 pub async fn log_in(
     #[server(default)] email: String,

@@ -1,4 +1,4 @@
-//! Accounts: set-up, logging in and out, the password, the email address, sessions.
+//! Server functions for accounts: setup, login, passwords, email addresses and sessions.
 
 mod change_password;
 mod email;

@@ -1,4 +1,4 @@
-//! Where the reader is logged in: ending sessions, and being mailed about new ones.
+//! Ends the viewer's login sessions, and turns emails about new logins on or off.
 
 use leptos::prelude::*;
 use service::accounts::{browsers, sessions};
@@ -6,13 +6,9 @@ use service::accounts::{browsers, sessions};
 use crate::session::{login, session_id, system};
 use crate::{Refused, form};
 
-/// Where the sessions stand.
 const PAGE: &str = "/account#sessions";
 
-/// Ends one of the reader's other sessions.
-///
-/// # Errors
-/// 401; 404 where it has ended already.
+/// Ends one of the viewer's other sessions.
 #[server(endpoint = "accounts/end-session")]
 pub async fn end_session(session: String) -> Result<(), Refused> {
     sessions::end(&system()?, login().await?, &session).await?;
@@ -20,10 +16,7 @@ pub async fn end_session(session: String) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Ends every session of the reader but this one.
-///
-/// # Errors
-/// 401 when nobody is signed in.
+/// Ends all of the viewer's sessions except the current one.
 #[server(endpoint = "accounts/end-other-sessions")]
 pub async fn end_other_sessions() -> Result<(), Refused> {
     sessions::delete_of_login(&system()?, login().await?, session_id()?.as_deref()).await?;
@@ -31,10 +24,7 @@ pub async fn end_other_sessions() -> Result<(), Refused> {
     Ok(())
 }
 
-/// Chooses whether the reader is mailed when someone logs in with a new browser.
-///
-/// # Errors
-/// 401 when nobody is signed in.
+/// Sets whether the viewer gets an email when someone logs in to their account from a new browser.
 #[server(endpoint = "accounts/mail-new-logins")]
 pub async fn mail_new_logins(wanted: bool) -> Result<(), Refused> {
     browsers::mail_new_logins(&system()?, login().await?, wanted).await?;

@@ -1,4 +1,4 @@
-//! One's names where pipelines run.
+//! Sets the viewer's usernames on code hosts.
 
 use governance::wire::service_accounts::CodeHostNames;
 use leptos::prelude::*;
@@ -7,10 +7,7 @@ use service::accounts::code_hosts;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Sets the reader's names at GitHub and GitLab; empty ones are removed.
-///
-/// # Errors
-/// 422 with the fields `github` and `gitlab`.
+/// Sets the viewer's GitHub and GitLab usernames. An empty value removes the name.
 #[server(endpoint = "accounts/set-code-host-names")]
 pub async fn set_code_host_names(
     #[server(default)] github: String,

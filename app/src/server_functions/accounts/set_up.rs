@@ -1,4 +1,4 @@
-//! Setting up a new installation.
+//! Sets up a new installation.
 
 use governance::wire::accounts::SetupBody;
 use leptos::prelude::*;
@@ -7,11 +7,8 @@ use service::accounts::setup;
 use crate::session::{sign_in, system};
 use crate::{Refused, form};
 
-/// Creates the first organization and its owner, and signs them in.
-///
-/// # Errors
-/// 422 with the fields `organization`, `name`, `email`, `password`, `timezone`; 404 where the address cannot be used,
-/// or no longer.
+/// Creates the first organization and its owner, and logs the owner in. Fails with 404 if the setup link is invalid or
+/// used up.
 #[server(endpoint = "accounts/set-up")]
 pub async fn set_up(
     secret: String,

@@ -1,4 +1,4 @@
-//! Logging in with a one-time address.
+//! Logs in with a one-time link.
 
 use leptos::prelude::*;
 use service::accounts::providers::login_link;
@@ -6,10 +6,7 @@ use service::accounts::providers::login_link;
 use crate::session::{sign_in, system};
 use crate::{Refused, form};
 
-/// Logs an owner in, and uses the address up.
-///
-/// # Errors
-/// 404 where it cannot be used, or no longer.
+/// Logs an owner in and invalidates the link.
 #[server(endpoint = "accounts/use-login-link")]
 pub async fn use_login_link(secret: String) -> Result<(), Refused> {
     sign_in(login_link::log_in(&system()?, &secret).await?).await?;

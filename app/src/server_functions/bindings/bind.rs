@@ -1,4 +1,4 @@
-//! Binding a policy to a resource.
+//! Binds a policy to a resource.
 
 use governance::payload::Digest;
 use governance::policy::{Mode, Scope};
@@ -11,8 +11,11 @@ use crate::Refused;
 use crate::components::policies::locked_out;
 use crate::session::{caller, system};
 
-/// Binds a policy to one resource at the level of its scope. On an environment it may have to be approved first. 409 with
-/// what would be stuck, where it could lock somebody out, unless `understood`.
+/// Binds a policy to one resource of the policy's scope. On an environment, the change can require approval. `once` is
+/// the form's idempotency key.
+///
+/// Fails with 409 and the impact if the binding could lock someone out, unless the user confirmed that with
+/// `understood`.
 #[server(endpoint = "bindings/bind")]
 pub async fn bind(
     level: Scope,
@@ -41,7 +44,7 @@ pub async fn bind(
     Ok(())
 }
 
-/// Whether everything was chosen that the form left to choose; beside which field to say so if not.
+/// Fails with a field error unless both a policy and a resource were selected.
 fn chosen(level: Scope, policy: &str, resources: [&Option<String>; 3]) -> Result<(), Refused> {
     if policy.is_empty() {
         return Err(Refused::invalid().field("policy", t!(bindings.policy_missing)));

@@ -1,4 +1,4 @@
-//! Forms about bindings. They stand on the pages of policies and of resources, and come back to theirs (`next`).
+//! Server functions for bindings. Their forms appear on policy and resource pages, and redirect back to `next`.
 
 pub mod bind;
 mod outcome;

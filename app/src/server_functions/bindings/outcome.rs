@@ -1,15 +1,15 @@
-//! What came of a change that passes the gate.
+//! Redirects after a binding change, which was either applied or now awaits approval.
 
 use governance::wire::policies::Gated;
 
 use crate::form;
 
-/// Ends a form: back to `next`, which tells what came of it.
+/// Redirects to `next`, which shows `notice` if the change was applied, or else links to its approval request.
 pub(super) fn answer(gated: &Gated, next: &str, did: &str) {
     form::gated(gated, page(next), did);
 }
 
-/// The page that the form stands on. Anything else leads to the policies, never away from here.
+/// Returns `next` if it's the path of a policy or resource page, or else the policy list. Prevents open redirects.
 fn page(next: &str) -> &str {
     let known = next.starts_with("/approval-policies/") || next.starts_with("/resources/");
     let plain = next.chars().all(|letter| letter.is_ascii_alphanumeric() || matches!(letter, '/' | '-'));

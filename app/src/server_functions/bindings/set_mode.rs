@@ -1,4 +1,4 @@
-//! Switching a binding between enforce and observe.
+//! Switches a binding between the enforce and observe modes.
 
 use governance::ids::BindingId;
 use governance::payload::Digest;
@@ -10,7 +10,10 @@ use crate::Refused;
 use crate::components::policies::locked_out;
 use crate::session::{caller, system};
 
-/// Switches the mode. On an environment it may have to be approved first. 409 as for binding.
+/// Sets a binding's mode. On an environment, the change can require approval.
+///
+/// Fails with 409 and the impact if the change could lock someone out, unless the user confirmed that with
+/// `understood`.
 #[server(endpoint = "bindings/set-mode")]
 pub async fn set_mode(
     binding: BindingId,

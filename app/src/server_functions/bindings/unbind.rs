@@ -1,4 +1,4 @@
-//! Unbinding a policy from a resource.
+//! Unbinds a policy from a resource.
 
 use governance::ids::BindingId;
 use leptos::prelude::*;
@@ -7,7 +7,7 @@ use super::outcome::answer;
 use crate::Refused;
 use crate::session::{caller, system};
 
-/// Removes a binding. On an environment it may have to be approved first.
+/// Removes a binding. On an environment, the change can require approval.
 #[server(endpoint = "bindings/unbind")]
 pub async fn unbind(binding: BindingId, #[server(default)] reason: String, next: String) -> Result<(), Refused> {
     let gated = service::bindings::unbind(&system()?, &caller().await?, binding, &reason).await?;

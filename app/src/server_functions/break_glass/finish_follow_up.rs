@@ -1,4 +1,4 @@
-//! Reporting a follow-up as done.
+//! Completes a follow-up task from a break-glass review.
 
 use governance::ids::FollowUpId;
 use leptos::prelude::*;
@@ -6,10 +6,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Reports something that a review asked for as done.
-///
-/// # Errors
-/// 404; 403 for others than its owner and reviewers; 409 where it is done.
+/// Marks a follow-up as done. Only its owner and reviewers can do this.
 #[server(endpoint = "break-glass/finish-follow-up")]
 pub async fn finish_follow_up(follow_up: FollowUpId) -> Result<(), Refused> {
     let session = service::break_glass::finish_follow_up(&system()?, &caller().await?, follow_up).await?;

@@ -1,4 +1,4 @@
-//! Break-glass sessions.
+//! Server functions for break-glass sessions.
 
 mod finish_follow_up;
 mod review;
@@ -12,7 +12,6 @@ pub use revoke::RevokeSession;
 pub use set_limits::SetLimits;
 pub use start::StartSession;
 
-/// The page of a session.
 pub(crate) fn page_of(id: governance::ids::BreakGlassSessionId) -> String {
     format!("/break-glass/{id}")
 }

@@ -1,4 +1,4 @@
-//! Reviewing a session.
+//! Submits the review of a break-glass session.
 
 use chrono::NaiveDate;
 use governance::FieldErrors;
@@ -10,11 +10,8 @@ use service::Error;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Reviews a session that is over. Follow-ups come as columns; a row in which nothing was written is none.
-///
-/// # Errors
-/// 422 with the fields `account`, `justified`, `what-N`, `owner-N`, `due-N`; 403 for its holder and without
-/// `break_glass.review`; 409 where it was reviewed or is not over.
+/// Reviews a session that has ended. `account` describes what happened. `what`, `owner` and `due` are parallel lists
+/// with one entry per follow-up row. Empty rows are skipped.
 #[server(endpoint = "break-glass/review")]
 pub async fn review_session(
     session: BreakGlassSessionId,
@@ -51,7 +48,7 @@ pub async fn review_session(
     let body = ReviewBody { account, justified, follow_ups };
     let (system, caller) = (system()?, caller().await?);
     if !errors.is_empty() {
-        // Together with what is wrong besides.
+        // Validate the rest too, so that the form shows all errors at once.
         match service::break_glass::check_review(&system, &caller, session, &body).await {
             Ok(()) => {}
             Err(error) => match beside_rows(error, &rows) {
@@ -67,7 +64,8 @@ pub async fn review_session(
     Ok(())
 }
 
-/// The errors of follow-ups (`followUps[0].what`) beside the rows in which they were written (`what-2`).
+/// Renames follow-up error fields (`followUps[0].what`) to their form fields (`what-2`). `rows` holds the form row of
+/// each follow-up.
 fn beside_rows(error: Error, rows: &[usize]) -> Error {
     let Error::Invalid(mut errors) = error else { return error };
     for error in &mut errors.0 {

@@ -1,4 +1,4 @@
-//! Ending a session.
+//! Ends a break-glass session early.
 
 use governance::ids::BreakGlassSessionId;
 use governance::wire::break_glass::RevokeBody;
@@ -7,11 +7,8 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Ends a session before its time: one's own, or any with `break_glass.revoke`. Where approvals would lapse with
-/// it, its page asks first, unless that is `confirmed`.
-///
-/// # Errors
-/// 404; 403 without the permission; 409 for a session that is over.
+/// Ends the viewer's own session, or any session with `break_glass.revoke`. If approvals would expire with it and
+/// `confirmed` isn't set, redirects to a confirmation instead.
 #[server(endpoint = "break-glass/revoke")]
 pub async fn revoke_session(
     session: BreakGlassSessionId,

@@ -1,4 +1,4 @@
-//! Setting the limits of break-glass.
+//! Sets the organization's break-glass limits.
 
 use governance::wire::break_glass::LimitsBody;
 use leptos::prelude::*;
@@ -6,10 +6,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Sets the organization's limits.
-///
-/// # Errors
-/// 422 with the fields of the form; 403 without `organization.manage`.
+/// Saves the limits, and redirects to the organization's settings.
 #[server(endpoint = "break-glass/set-limits")]
 pub async fn set_limits(
     #[server(default)]
@@ -34,7 +31,7 @@ pub async fn set_limits(
     #[server(rename = "requireStepUp")]
     require_step_up: String,
 ) -> Result<(), Refused> {
-    // A number that is none becomes one that is refused beside its field.
+    // Map an unparsable number to an invalid value, so that validation reports the field.
     let number = |text: &str| text.trim().parse().unwrap_or(-1);
     let body = LimitsBody {
         shortest_minutes: number(&shortest_minutes),

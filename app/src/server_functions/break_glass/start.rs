@@ -1,4 +1,4 @@
-//! Starting a session.
+//! Starts a break-glass session.
 
 use governance::wire::break_glass::{ScopeBody, StartBody, Started};
 use leptos::prelude::*;
@@ -7,12 +7,8 @@ use service::{Error, Idempotency};
 use crate::session::{Given, confirmed, system};
 use crate::{Refused, form};
 
-/// Starts a session of the reader, or opens the request for it; once, however often one rendering of the form
-/// (`once`) sends it. A `code` or a `passkey` confirms it, where the organization requires that.
-///
-/// # Errors
-/// 422 with the fields `reason`, `actions`, `scope`, `minutes`, `tokens`, `understood`; 403 without
-/// `break_glass.initiate`; 409 and 429 where a limit stands in the way.
+/// Starts a session for the viewer, or opens a request for it if it needs approval. `once` is the form's idempotency
+/// key. `code` or `passkey` confirms the viewer's identity if the organization requires that.
 #[server(endpoint = "break-glass/start")]
 pub async fn start_session(
     #[server(default)] reason: String,
@@ -37,9 +33,9 @@ pub async fn start_session(
         reason,
         actions,
         scope,
-        // A number that is none becomes one that is refused beside its field.
+        // Map unparsable minutes to an invalid value, so that validation reports the field.
         minutes: minutes.trim().parse().unwrap_or(0),
-        // An id that is none is the id of no token, which is refused as well.
+        // An unparsable id becomes the nil id, which matches no token and also fails validation.
         tokens: tokens.iter().map(|id| id.parse().unwrap_or_default()).collect(),
         understood: understood == "true",
     };
@@ -58,7 +54,7 @@ pub async fn start_session(
     Ok(())
 }
 
-/// The errors of parts (`scope.environments[0]`) beside the field that has them (`scope`).
+/// Moves errors of nested fields (`scope.environments[0]`) to their top-level form field (`scope`).
 fn beside_fields(error: Error) -> Error {
     let Error::Invalid(mut errors) = error else { return error };
     for error in &mut errors.0 {

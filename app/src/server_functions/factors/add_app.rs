@@ -1,4 +1,4 @@
-//! Adding an authenticator app.
+//! Adds an authenticator app.
 
 use leptos::prelude::*;
 use service::accounts::factors;
@@ -7,10 +7,8 @@ use super::added;
 use crate::Refused;
 use crate::session::{login, system, visit};
 
-/// Adds the app that read the QR code of this session.
-///
-/// # Errors
-/// 422 with the fields `name` and `code`; 403 for someone who didn't confirm lately who they are.
+/// Adds the authenticator app that scanned this session's QR code. The viewer must have confirmed their identity
+/// recently.
 #[server(endpoint = "factors/add-app")]
 pub async fn add_app(#[server(default)] name: String, #[server(default)] code: String) -> Result<(), Refused> {
     let visit = visit()?;

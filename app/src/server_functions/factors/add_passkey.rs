@@ -1,4 +1,4 @@
-//! Adding a passkey.
+//! Adds a passkey.
 
 use leptos::prelude::*;
 use service::accounts::factors;
@@ -7,10 +7,7 @@ use super::added;
 use crate::Refused;
 use crate::session::{login, system, visit};
 
-/// Adds the passkey that the browser made.
-///
-/// # Errors
-/// 422 with the fields `name` and `passkey`; 403 for someone who didn't confirm lately who they are.
+/// Adds the passkey that the browser created. The viewer must have confirmed their identity recently.
 #[server(endpoint = "factors/add-passkey")]
 pub async fn add_passkey(#[server(default)] name: String, #[server(default)] passkey: String) -> Result<(), Refused> {
     let visit = visit()?;

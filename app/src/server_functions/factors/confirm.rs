@@ -1,4 +1,4 @@
-//! Confirming who one is, to change second factors.
+//! Confirms the viewer's identity before they change their second factors.
 
 use leptos::prelude::*;
 use secrecy::SecretString;
@@ -6,10 +6,8 @@ use secrecy::SecretString;
 use crate::session::{Given, visit};
 use crate::{Refused, form, page};
 
-/// Confirms with a second factor or a recovery code, or with the password if there is none, and leads back to `next`.
-///
-/// # Errors
-/// 422 with the field `password`, `code` or `passkey`; 429 after too many attempts.
+/// Verifies a second factor or recovery code, or the password of a viewer who has no second factor. Redirects to
+/// `next`.
 #[server(endpoint = "factors/confirm")]
 pub async fn confirm(
     #[server(default)] password: String,

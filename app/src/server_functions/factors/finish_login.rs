@@ -1,14 +1,12 @@
-//! The second step of a log-in.
+//! The second step of a login.
 
 use leptos::prelude::*;
 
 use crate::session::{Given, visit};
 use crate::{Refused, form, page};
 
-/// Logs in whoever proves with a second factor or a recovery code, too, who they are, and leads to `next`.
-///
-/// # Errors
-/// 422 with the field `code` or `passkey`; 429 after too many attempts; 401 where the first step was too long ago.
+/// Completes a login with a second factor or recovery code, and redirects to `next`. Fails with 401 if the first step
+/// has expired.
 #[server(endpoint = "factors/finish-login")]
 pub async fn finish_login(
     #[server(default)] code: String,

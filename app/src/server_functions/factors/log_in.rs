@@ -1,14 +1,11 @@
-//! Logging in with a passkey alone.
+//! Passwordless login with a passkey.
 
 use leptos::prelude::*;
 
 use crate::session::visit;
 use crate::{Refused, form, page};
 
-/// Logs in with a passkey, and leads to `next`.
-///
-/// # Errors
-/// 422 with the field `passkey`; 429 after too many attempts.
+/// Logs in with a passkey, and redirects to `next`.
 #[server(endpoint = "factors/log-in")]
 pub async fn log_in_with_passkey(
     #[server(default)] passkey: String,

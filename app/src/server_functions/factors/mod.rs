@@ -1,4 +1,4 @@
-//! Second factors: adding and removing them, and proving with one who one is.
+//! Server functions that add, remove and verify second factors.
 
 mod add_app;
 mod add_passkey;
@@ -25,10 +25,10 @@ use service::accounts::factors::Added;
 use crate::session::visit;
 use crate::{Refused, form};
 
-/// Where the reader's second factors are.
 const HERE: &str = "/account#second-factor";
 
-/// Ends a form that added one. With the first one, it leads to the recovery codes.
+/// Records a newly added factor in the session, and redirects. After the first factor, the next page shows the recovery
+/// codes.
 async fn added(added: Added, notice: &str) -> Result<(), Refused> {
     if added.can_confirm {
         visit()?.note_proof(added.confirmation.into()).await?;

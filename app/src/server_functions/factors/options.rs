@@ -1,4 +1,4 @@
-//! What a browser needs to know to make or use a passkey. `public/passkey-step.js` asks for it.
+//! The WebAuthn options that `public/passkey-step.js` fetches to create or use a passkey.
 
 use leptos::prelude::*;
 use serde_json::Value;
@@ -7,10 +7,8 @@ use service::accounts::factors;
 use crate::Refused;
 use crate::session::{login, system, visit};
 
-/// What makes a passkey of the reader; nothing where browsers have none.
-///
-/// # Errors
-/// 401 when nobody is signed in.
+/// Returns the options for creating a passkey for the viewer. Returns `None` if the server's URL doesn't support
+/// passkeys, such as without TLS.
 #[server(endpoint = "factors/passkey-to-create")]
 pub async fn passkey_to_create() -> Result<Option<Value>, Refused> {
     let challenge = factors::challenge();
@@ -19,11 +17,8 @@ pub async fn passkey_to_create() -> Result<Option<Value>, Refused> {
     Ok(options)
 }
 
-/// What asks for a passkey of the reader, of whoever has only the second step before them, or of anyone. Nothing where
-/// browsers have none.
-///
-/// # Errors
-/// 429 after too many attempts.
+/// Returns the options for authenticating with a passkey, or `None` if the server's URL doesn't support passkeys. The
+/// options are for the logged-in user, or else the user at the second login step, or else anyone.
 #[server(endpoint = "factors/passkey-to-use")]
 pub async fn passkey_to_use() -> Result<Option<Value>, Refused> {
     let visit = visit()?;

@@ -1,4 +1,4 @@
-//! Removing a second factor.
+//! Removes a second factor.
 
 use leptos::prelude::*;
 use service::accounts::factors;
@@ -8,10 +8,7 @@ use super::HERE;
 use crate::session::{login, system, visit};
 use crate::{Refused, form};
 
-/// Removes a passkey or an authenticator app.
-///
-/// # Errors
-/// 403 for someone who didn't confirm lately who they are; 404.
+/// Removes a passkey or an authenticator app. The viewer must have confirmed their identity recently.
 #[server(endpoint = "factors/remove")]
 pub async fn remove_factor(id: Uuid) -> Result<(), Refused> {
     let proof = visit()?.proof().await?;

@@ -1,4 +1,4 @@
-//! Renaming a second factor.
+//! Renames a second factor.
 
 use leptos::prelude::*;
 use service::accounts::factors;
@@ -9,9 +9,6 @@ use crate::session::{login, system};
 use crate::{Refused, form};
 
 /// Renames a passkey or an authenticator app.
-///
-/// # Errors
-/// 422 with the field `name`; 404.
 #[server(endpoint = "factors/rename")]
 pub async fn rename_factor(id: Uuid, #[server(default)] name: String) -> Result<(), Refused> {
     factors::rename(&system()?, login().await?, id, &name).await?;

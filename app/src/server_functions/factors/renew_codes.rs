@@ -1,4 +1,4 @@
-//! New recovery codes.
+//! Replaces the viewer's recovery codes.
 
 use leptos::prelude::*;
 use service::accounts::factors;
@@ -6,10 +6,8 @@ use service::accounts::factors;
 use crate::session::{login, system, visit};
 use crate::{Refused, form};
 
-/// Creates new recovery codes, which the next page shows once.
-///
-/// # Errors
-/// 403 for someone who didn't confirm lately who they are; 409 without a second factor.
+/// Creates new recovery codes, which the next page shows once. The viewer must have a second factor, and must have
+/// confirmed their identity recently.
 #[server(endpoint = "factors/renew-recovery-codes")]
 pub async fn renew_recovery_codes() -> Result<(), Refused> {
     let proof = visit()?.proof().await?;

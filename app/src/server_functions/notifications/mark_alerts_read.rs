@@ -1,4 +1,4 @@
-//! Having read alerts.
+//! Marks alerts as read.
 
 use governance::ids::EventId;
 use governance::wire::notifications::AlertsReadBody;
@@ -7,10 +7,8 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form, page};
 
-/// Marks the alerts of these events as read, or without any all up to a sequence. Leads to `next`.
-///
-/// # Errors
-/// 422 with the field `events` for too many, or for none.
+/// Marks the alerts of `events` as read. If `events` is empty, marks all alerts up to the sequence number `until`.
+/// Redirects to `next`.
 #[server(endpoint = "notifications/read-alerts")]
 pub async fn mark_alerts_read(
     #[server(default)] events: Vec<EventId>,

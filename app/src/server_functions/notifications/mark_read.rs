@@ -1,4 +1,4 @@
-//! Having read notifications.
+//! Marks notifications as read.
 
 use governance::Timestamp;
 use governance::ids::NotificationId;
@@ -8,10 +8,8 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form, page};
 
-/// Marks these as read, or without any all of them until an instant. Leads to `next`.
-///
-/// # Errors
-/// 422 with the field `ids` for too many.
+/// Marks the notifications `ids` as read. If `ids` is empty, marks all notifications up to the time `until`. Redirects
+/// to `next`.
 #[server(endpoint = "notifications/read")]
 pub async fn mark_notifications_read(
     #[server(default)] ids: Vec<NotificationId>,

@@ -1,4 +1,4 @@
-//! One's own notifications.
+//! Server functions for the viewer's notifications and alerts.
 
 mod mark_alerts_read;
 mod mark_read;

@@ -1,4 +1,4 @@
-//! Choosing what to be told.
+//! Saves the viewer's notification preferences.
 
 use governance::event::NotificationKind;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
@@ -7,12 +7,10 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Keeps what the reader wants to be told in the open organization: the kinds, and with `mail` those that are mailed
-/// and the quiet hours, of which there are none where both hours are empty. Without `mail`, which a form leaves out where the
-/// server sends none, the latter stay.
+/// Saves the kinds of notification that the viewer gets in the current organization.
 ///
-/// # Errors
-/// 422 with the fields `quietFrom`, `quietTo`, `quietZone`.
+/// If `mail` is set, also saves the kinds to email and the quiet hours. Two empty hours turn quiet hours off. The form
+/// omits `mail` if the server can't send email, which leaves those settings unchanged.
 #[server(endpoint = "notifications/preferences")]
 pub async fn set_notification_preferences(
     #[server(default)] kinds: Vec<NotificationKind>,
@@ -60,7 +58,7 @@ fn hour(field: &str, text: &str) -> Result<Option<u8>, Refused> {
     }
 }
 
-/// A time zone counts only together with hours, but who mistyped one is told all the same.
+/// Validates the time zone unless it's empty. A zone has no effect without quiet hours, but a typo is still reported.
 fn is_zone_or_nothing(zone: &str) -> Result<(), Refused> {
     if zone.trim().is_empty() {
         return Ok(());

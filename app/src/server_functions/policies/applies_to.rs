@@ -1,22 +1,22 @@
-//! Where a new policy applies, as one choice of the editor.
+//! The policy editor's "applies to" choice.
 
 use governance::Scope;
 use governance::wire::policies::PlaceBody;
 
-/// The choice. In the form it is one text, such as `environment:` and an id.
+/// The resources that a new policy applies to. The form encodes it as one string, such as `environment:<id>`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AppliesTo {
-    /// All environments with these names, in every project, also those that are created later.
+    /// All environments with these names in any project, including future ones.
     Named(Vec<String>),
     Organization,
-    /// By id, like the other two.
+    /// A project's id. `Environment` and `Cluster` also hold ids.
     Project(String),
     Environment(String),
     Cluster(String),
 }
 
 impl AppliesTo {
-    /// Reads the value of the form; `None` for nowhere yet.
+    /// Parses the form value. Returns `None` if nothing is selected.
     pub fn read(value: &str) -> Option<Self> {
         let (kind, of) = value.split_once(':').unwrap_or((value, ""));
         let of = || of.to_owned();
@@ -30,7 +30,7 @@ impl AppliesTo {
         })
     }
 
-    /// The value of the form.
+    /// Encodes the choice as a form value.
     pub fn value(&self) -> String {
         match self {
             Self::Named(names) => format!("named:{}", names.join(",")),
@@ -41,7 +41,7 @@ impl AppliesTo {
         }
     }
 
-    /// The scope that the policy needs for it.
+    /// Returns the scope that the policy must have for this choice.
     pub fn scope(&self) -> Scope {
         match self {
             Self::Named(_) | Self::Organization => Scope::Organization,
@@ -51,7 +51,8 @@ impl AppliesTo {
         }
     }
 
-    /// What the policy is bound to. Names of environments are a condition of the policy, so it's bound to the organization.
+    /// Returns the resource to bind the policy to. `Named` binds to the organization, because environment names are a
+    /// policy condition.
     pub fn place(self) -> PlaceBody {
         match self {
             Self::Named(_) | Self::Organization => PlaceBody { organization: Some(true), ..PlaceBody::default() },

@@ -1,4 +1,4 @@
-//! Archiving a policy.
+//! Archives a policy.
 
 use governance::ids::TemplateId;
 use leptos::prelude::*;
@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Archives a policy; its bindings end with it. Where it is bound, it may have to be approved first.
+/// Archives a policy and removes its bindings. If the policy is bound, the change can require approval.
 #[server(endpoint = "policies/archive")]
 pub async fn archive_policy(id: TemplateId, #[server(default)] reason: String) -> Result<(), Refused> {
     let gated = service::policies::archive(&system()?, &caller().await?, id, &reason).await?;

@@ -1,4 +1,4 @@
-//! Comparing what is being written with what is in force.
+//! Compares a draft policy with its current version.
 
 use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
@@ -6,12 +6,10 @@ use leptos::prelude::*;
 use super::form::PolicyForm;
 use crate::Refused;
 
-/// Draws whether the policy in the form is weaker or stronger than the current version of the policy with this id, and
-/// what analysis would find wrong with it. A policy without an id is new, so there is nothing to compare it with. A form
-/// that can't be saved yet gets an empty answer: the preview says what is wrong with it. Nothing is written.
+/// Renders whether the draft is weaker or stronger than the current version of policy `id`, with the findings of policy
+/// analysis. A new policy has no `id` and gets only the findings.
 ///
-/// # Errors
-/// 401 for someone who is logged out, and 403 for those who may not change policies.
+/// Returns an empty string for an invalid draft, because the preview already shows its errors. Saves nothing.
 #[server(endpoint = "policies/compare")]
 pub async fn compare_policy(
     #[server(default)] id: String,
@@ -27,10 +25,7 @@ pub async fn compare_policy(
     }
 }
 
-/// How a policy compares.
-///
-/// # Errors
-/// As [`compare_policy`], and 422 with what is wrong with the form.
+/// Compares a draft with the current version of policy `id`. Fails with 422 if the draft is invalid.
 pub async fn compared(
     id: Option<governance::ids::TemplateId>,
     policy: governance::policy::PolicyBody,

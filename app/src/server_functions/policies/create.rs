@@ -1,4 +1,4 @@
-//! Creating a policy.
+//! Creates a policy.
 
 use governance::ids::TemplateId;
 use governance::payload::Digest;
@@ -10,9 +10,11 @@ use super::form::PolicyForm;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Creates a policy where it applies, with the teams that it needs, and leads to it. Binding it may have to be approved
-/// first. 409 with what would be stuck, where it could lock somebody out, unless `understood`. One rendering of the form
-/// (`once`) creates one policy, however often it is sent.
+/// Creates a policy and its new teams, binds it, and redirects to it. The binding can require approval. `once` is the
+/// form's idempotency key.
+///
+/// Fails with 409 and the impact if the policy could lock someone out, unless the user confirmed that with
+/// `understood`.
 #[server(endpoint = "policies/create")]
 pub async fn create_policy(
     #[server(default)] observe: String,

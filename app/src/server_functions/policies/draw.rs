@@ -1,14 +1,11 @@
-//! The editor's preview for a browser that has no wasm yet.
+//! Renders the editor's preview on the server, for browsers that haven't loaded the wasm yet.
 
 use leptos::prelude::*;
 
 use super::form::PolicyForm;
 use crate::Refused;
 
-/// Draws the preview of the policy in the form, with what is wrong with it. Nothing is written.
-///
-/// # Errors
-/// 401 for someone who is logged out, and 403 for those who can't change policies.
+/// Renders the preview of the policy in the form, with its validation errors. Saves nothing.
 #[server(endpoint = "policies/draw")]
 pub async fn draw_policy(#[server(flatten)] policy: PolicyForm) -> Result<String, Refused> {
     use crate::components::policies::editor::PreviewAnswer;

@@ -1,4 +1,4 @@
-//! The editor's form: the fields of a policy by their names, all of it text until it is read.
+//! The policy editor's form fields, and their conversion to a policy.
 
 use governance::labels::typed;
 use governance::people;
@@ -13,22 +13,24 @@ use super::applies_to::AppliesTo;
 use super::protected::Protected;
 use crate::form::Filled;
 
-/// What the editor posts. Lists are posted as `actions[]` and so on; what is absent was left empty. A list with a field
-/// of its name and `.more` goes on there, with names separated by commas, and people as they are pasted.
+/// The fields that the editor posts, as text. Missing fields count as empty.
+///
+/// Lists are posted as `actions[]` and so on. A `<list>.more` field adds typed entries to its list: comma-separated
+/// names, or a pasted list of people.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PolicyForm {
     pub name: String,
     pub description: String,
-    /// It counts where `applies_to` says nothing.
+    /// Used only if `applies_to` is empty.
     pub scope: String,
-    /// Where a new policy is bound: an [`AppliesTo`], or nothing yet.
+    /// An encoded [`AppliesTo`] that says where to bind a new policy, or empty.
     #[serde(rename = "appliesTo")]
     pub applies_to: String,
-    /// The actions that it protects: a [`Protected`].
+    /// The choice of actions to protect, parsed by [`ProtectedActions::parse`].
     pub protects: String,
     pub actions: Vec<String>,
-    /// `named`, or everyone who may review.
+    /// `named` limits approvers to the lists below. Any other value allows everyone with permission to review.
     pub approvers: String,
     #[serde(rename = "approvers.users")]
     pub approver_users: Vec<String>,
@@ -54,7 +56,7 @@ pub struct PolicyForm {
     pub required_teams: Vec<String>,
     #[serde(rename = "quorum.requiredTeamIds.more")]
     pub more_required_teams: String,
-    /// Names of required teams that are created with the policy, separated by commas.
+    /// Comma-separated names of required teams to create with the policy.
     #[serde(rename = "newTeams")]
     pub new_teams: String,
     #[serde(rename = "quorum.requiredOrgRoles")]
@@ -65,7 +67,7 @@ pub struct PolicyForm {
     pub environments: Vec<String>,
     #[serde(rename = "conditions.environments.more")]
     pub more_environments: String,
-    /// One label a line.
+    /// One label per line.
     #[serde(rename = "conditions.labels")]
     pub labels: String,
     #[serde(rename = "conditions.weekdays")]
@@ -97,7 +99,7 @@ pub struct PolicyForm {
 }
 
 impl PolicyForm {
-    /// Reads each field by its name in the form: `one` gives the value of a text, and `many` the values of a list.
+    /// Builds the form from lookups by field name: `one` returns a single value, and `many` the values of a list.
     pub fn read(one: impl Fn(&str) -> String, many: impl Fn(&str) -> Vec<String>) -> Self {
         Self {
             name: one("name"),
@@ -141,8 +143,8 @@ impl PolicyForm {
         }
     }
 
-    /// The body that was meant. The core checks it: a number that is none becomes one that it refuses beside its
-    /// field, so that all errors come at once.
+    /// Converts the form to a policy without validating it. Unparsable numbers become invalid values, so that
+    /// validation reports all field errors at once.
     pub fn body(self) -> PolicyBody {
         let applies_to = self.applies_to();
         let named = match &applies_to {
@@ -186,35 +188,33 @@ impl PolicyForm {
         }
     }
 
-    /// The same without the teams that are created with it, for what knows only what is there.
+    /// Like [`Self::into_body`], but omits the new teams. Use it for checks that only know existing teams.
     pub fn body_without_new_teams(self) -> PolicyBody {
         Self { new_teams: String::new(), ..self }.body()
     }
 
-    /// Where a new policy is bound; `None` for nowhere yet.
+    /// Returns where to bind a new policy, or `None` to leave it unbound.
     pub fn applies_to(&self) -> Option<AppliesTo> {
         AppliesTo::read(&self.applies_to)
     }
 
-    /// The names of the teams that are created with it, unless they exist.
+    /// Returns the names of the teams to create with the policy, if they don't exist yet.
     pub fn new_team_names(&self) -> Vec<String> {
         with(Vec::new(), &self.new_teams)
     }
 }
 
 impl From<&Filled> for PolicyForm {
-    /// The form as it came back.
     fn from(form: &Filled) -> Self {
         Self::read(|name| form.value(name, ""), |name| form.values(name, &[]))
     }
 }
 
-/// A label with the values that it can have.
 fn label((key, values): (String, BTreeSet<String>)) -> (String, LabelValues) {
     (key, LabelValues(values.into_iter().collect()))
 }
 
-/// The reminders that were meant: none where every field was left empty.
+/// Returns `None` if all reminder fields are empty.
 fn reminders(remind_after: &str, escalate_after: &str, escalate_to: &str) -> Option<RemindersBody> {
     let body = RemindersBody {
         remind_after_hours: number(remind_after),
@@ -224,7 +224,7 @@ fn reminders(remind_after: &str, escalate_after: &str, escalate_to: &str) -> Opt
     (body != RemindersBody::default()).then_some(body)
 }
 
-/// What stands for a number that cannot be read. No field accepts it.
+/// Replaces an unparsable number. Every field rejects this value.
 const UNREADABLE: i64 = -1;
 
 fn number(text: &str) -> Option<i64> {
@@ -232,13 +232,13 @@ fn number(text: &str) -> Option<i64> {
     (!text.is_empty()).then(|| text.parse().unwrap_or(UNREADABLE))
 }
 
-/// A list of people and those that were typed or pasted beside it.
+/// Appends the people in `typed`, which can be pasted from an email client.
 fn with_people(mut list: Vec<String>, typed: &str) -> Vec<String> {
     list.extend(people::typed_list(typed));
     list
 }
 
-/// A list and the names that were typed beside it.
+/// Appends the comma-separated names in `typed`.
 fn with(mut list: Vec<String>, typed: &str) -> Vec<String> {
     list.extend(typed.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned));
     list

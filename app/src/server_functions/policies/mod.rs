@@ -1,4 +1,4 @@
-//! Forms about policies.
+//! Server functions and form types for policies.
 
 pub mod applies_to;
 #[cfg(feature = "ssr")]

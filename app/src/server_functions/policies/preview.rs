@@ -1,15 +1,15 @@
-//! Looking at a policy before it is saved.
+//! Previews a policy by submitting the form, without saving it.
 
 use leptos::prelude::*;
 
 use super::form::PolicyForm;
 use crate::Refused;
 
-/// The status of a form that came back with its preview: nothing is wrong, and nothing was saved.
+/// The status of a form that returns for its preview: it's valid, and nothing was saved.
 pub const PREVIEWED: u16 = 200;
 
-/// Never saves: the form always comes back, and its page draws what it would do. What is wrong with it comes back
-/// as from saving.
+/// Validates the policy without saving it. Always returns `Err`, so that the page refills the form and renders the
+/// preview. Validation errors are the same as for saving.
 #[server(endpoint = "policies/preview")]
 pub async fn preview_policy(#[server(flatten)] policy: PolicyForm) -> Result<(), Refused> {
     use crate::session::{caller, system};

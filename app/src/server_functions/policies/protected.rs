@@ -1,11 +1,11 @@
-//! The actions that a policy protects, as one choice of the editor.
+//! The policy editor's choice of actions to protect.
 
 use governance::policy::presets::ways_out;
 
-/// The value that leaves the choice to check boxes.
+/// The form value that means "use the checked actions".
 pub const CHOSEN: &str = "chosen";
 
-/// The two lists of a policy that say which actions it protects.
+/// The actions that a policy includes and excludes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Protected {
     pub actions: Vec<String>,
@@ -13,8 +13,9 @@ pub struct Protected {
 }
 
 impl Protected {
-    /// Reads the value of the form: `only:` or `except:` with the keys of actions. Otherwise the check boxes count. If none
-    /// is ticked, changing policies and starting break-glass are left out, so nobody is locked out by an empty list.
+    /// Parses `only:` or `except:` followed by comma-separated action keys. Any other value selects the `checked`
+    /// actions. If none is checked, the policy excludes policy changes and starting break-glass, so that an empty list
+    /// locks no one out.
     pub fn read(value: &str, ticked: Vec<String>) -> Self {
         let keys = |text: &str| text.split(',').filter(|key| !key.is_empty()).map(str::to_owned).collect();
         match value.split_once(':') {

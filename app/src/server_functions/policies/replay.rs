@@ -1,4 +1,4 @@
-//! What the policy that is being written would have done.
+//! Replays a draft policy against past requests.
 
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
@@ -6,11 +6,8 @@ use leptos::prelude::*;
 use super::form::PolicyForm;
 use crate::Refused;
 
-/// Draws what the form would have done to the requests of the last 30 days: where the policy of this id is bound, and for
-/// a policy that is not saved yet at every resource of its scope. Nothing is written.
-///
-/// # Errors
-/// 401 for someone who is logged out.
+/// Renders how the draft would have affected the last 30 days of requests. It applies wherever policy `id` is bound, or
+/// to every resource of its scope if it's new. Saves nothing.
 #[server(endpoint = "policies/replay")]
 pub async fn replay_policy(
     #[server(default)] id: String,
@@ -25,10 +22,7 @@ pub async fn replay_policy(
     }
 }
 
-/// What it would have done.
-///
-/// # Errors
-/// 422 with the fields that could not be saved; 403 without the permission.
+/// Replays a draft. Fails with 422 if the draft is invalid.
 pub async fn replayed(
     id: Option<governance::ids::TemplateId>,
     policy: governance::policy::PolicyBody,

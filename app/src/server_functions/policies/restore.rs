@@ -1,4 +1,4 @@
-//! Going back to an earlier version of a policy.
+//! Restores an earlier version of a policy.
 
 use governance::ids::TemplateId;
 use governance::payload::Digest;
@@ -8,7 +8,7 @@ use super::save::finish_save;
 use crate::Refused;
 use crate::session::{caller, system};
 
-/// Saves a new version with the content of an earlier one. Where the policy is bound, it may have to be approved first.
+/// Saves a new version with the content of an earlier one. If the policy is bound, the change can require approval.
 #[server(endpoint = "policies/restore")]
 pub async fn restore_policy(
     id: TemplateId,

@@ -1,4 +1,4 @@
-//! Saving a new version of a policy.
+//! Saves a new version of a policy.
 
 use governance::ids::TemplateId;
 use governance::payload::Digest;
@@ -12,7 +12,8 @@ use super::form::PolicyForm;
 use crate::session::{caller, system};
 use crate::{Refused, form};
 
-/// Saves a new version, and binds the policy to one more place if that was chosen; unless nothing was changed or somebody else saved one since the form was opened.
+/// Saves a new version if anything changed, and adds a binding if one was selected. Fails if someone else saved a
+/// version after `base_version`.
 #[server(endpoint = "policies/save")]
 pub async fn save_policy(
     id: TemplateId,
@@ -30,7 +31,7 @@ pub async fn save_policy(
 }
 
 #[cfg(feature = "ssr")]
-/// Leads to the policy with a notice of what came of saving, and how many pending requests it leaves as they are.
+/// Redirects to `page` with a notice of the result, including how many pending requests still use older versions.
 pub(super) async fn finish_save(saved: &Saved, page: &str) -> Result<(), Refused> {
     use crate::components::policies::on_older_versions;
 

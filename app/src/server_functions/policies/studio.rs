@@ -1,14 +1,11 @@
-//! What the preview in the editor is drawn from.
+//! Serves the data that the policy editor needs to compute its preview in the browser.
 
 use governance::wire::studio::StudioFacts;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Everyone with teams and roles, and the zone; for those who may change policies.
-///
-/// # Errors
-/// 403 for everybody else.
+/// Returns the members with their teams and org roles, and the time zone. Needs `policies.manage`.
 #[server(endpoint = "policies/studio")]
 pub async fn load_studio() -> Result<StudioFacts, Refused> {
     use crate::session::{caller, system};

@@ -1,15 +1,12 @@
-//! Letting an older request run after a newer one.
+//! Lets an older request run after a newer one.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Allows an approved request to run although a newer one for the same has run since its approval. Its executor, if it
-/// has one, tries again.
-///
-/// # Errors
-/// 409 where no newer request stands in its way; 403 for a request of somebody else without `requests.manage`.
+/// Allows an approved request to run even though a newer request for the same action and target has run since its
+/// approval. Its executor, if any, tries again.
 #[server(endpoint = "requests/allow-older")]
 pub async fn allow_older_request(request: RequestId) -> Result<(), Refused> {
     use crate::form;

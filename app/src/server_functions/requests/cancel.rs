@@ -1,4 +1,4 @@
-//! Cancelling.
+//! Cancels a request.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
@@ -6,9 +6,6 @@ use leptos::prelude::*;
 use crate::Refused;
 
 /// Cancels a pending or approved request.
-///
-/// # Errors
-/// 404 `request not found`, 403 without the permission, 409 for a request that is decided or claimed.
 #[server(endpoint = "requests/cancel")]
 pub async fn cancel_request(request: RequestId, #[server(default)] comment: String) -> Result<(), Refused> {
     use crate::form;

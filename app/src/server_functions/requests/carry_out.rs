@@ -1,15 +1,12 @@
-//! Having Countersign carry out what it executes itself.
+//! Runs an approved request whose action Countersign runs itself.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Claims an approved request that Countersign executes, where it could not do so at once: the target
-/// was frozen, or a policy was added in the meantime.
-///
-/// # Errors
-/// 409 where it is not approved or was claimed, 422 `policy violations` with all that still stands in the way.
+/// Claims and runs a request that Countersign couldn't run on approval, because the target was frozen or a policy had
+/// been added. Fails with 422 and the violations if something still blocks it.
 #[server(endpoint = "requests/carry-out")]
 pub async fn carry_out(request: RequestId) -> Result<(), Refused> {
     use crate::form;

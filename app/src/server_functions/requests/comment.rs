@@ -1,14 +1,11 @@
-//! Commenting without deciding.
+//! Comments on a request without reviewing it.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Adds a comment to a request's timeline: once, however often one rendering of the form (`once`) sends it.
-///
-/// # Errors
-/// 422 for an empty or too long comment, 404 `request not found`.
+/// Adds a comment to a request's timeline. `once` is the form's idempotency key.
 #[server(endpoint = "requests/comment")]
 pub async fn comment_on_request(
     request: RequestId,

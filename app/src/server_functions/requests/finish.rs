@@ -1,4 +1,4 @@
-//! Reporting how it went.
+//! Reports the result of a manual run.
 
 use governance::ids::{ClaimId, RequestId};
 use governance::wire::requests::ResultStatus;
@@ -6,10 +6,7 @@ use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Reports the result of what someone runs themselves.
-///
-/// # Errors
-/// 404 for another claim, 409 for a second report, 403 for someone who can't act for the requester.
+/// Records whether a request that someone ran themselves succeeded or failed. A second report fails with 409.
 #[server(endpoint = "requests/finish")]
 pub async fn finish_run(
     request: RequestId,

@@ -1,4 +1,4 @@
-//! What would come of asking for an action.
+//! Previews what would happen if the viewer opened a request.
 
 use governance::gate::Gate;
 use governance::wire::Ref;
@@ -8,45 +8,42 @@ use leptos::prelude::*;
 
 use crate::Refused;
 
-/// What opening a request would lead to.
+/// The predicted result of opening a request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Foreseen {
     pub gate: Gate,
     /// The policies that would apply, enforced ones first.
     pub policies: Vec<ForeseenPolicy>,
-    /// Who would finish it, where it would wait and somebody could.
+    /// The fewest members whose approvals would complete the request. `None` if it needs no approval or can't get it.
     pub finish: Option<FinishView>,
-    /// The freezes that a break-glass session would bypass, in words.
+    /// Descriptions of the freezes that a break-glass session would bypass.
     pub freezes: Vec<String>,
-    /// What stands in the way, in sentences.
+    /// Messages for the violations that would block the request.
     pub violations: Vec<String>,
-    /// The policies that would not apply, each with the first reason why.
+    /// The policies that wouldn't apply, each with the first reason why.
     pub others: Vec<(String, String)>,
-    /// Who runs it once it's approved, in a sentence.
+    /// A sentence that says who runs the request after approval.
     pub runs: String,
 }
 
-/// A policy that would apply.
+/// A policy that would apply to the request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ForeseenPolicy {
     pub policy: Ref,
-    /// It is only observed: it would be told of and gate nothing.
+    /// Whether the binding is in observe mode, so the policy is reported but not enforced.
     pub observed: bool,
-    /// What it needs, in words.
+    /// A description of the approvals that the policy needs.
     pub quorum: String,
-    /// The names of those who could approve.
+    /// The names of the members who could approve.
     pub eligible: Vec<String>,
     /// Approvers who are away.
     pub away: Vec<Absence>,
-    /// Why the present members could not satisfy it; empty when they could.
+    /// The reasons why the current members can't satisfy the policy. Empty if they can.
     pub infeasible: Vec<String>,
 }
 
-/// Draws what would come of it if the reader asked for this now, or which fields are missing or don't fit yet. Nothing is
-/// written.
-///
-/// # Errors
-/// 401 for someone who is logged out.
+/// Renders what would happen if the viewer opened this request now, or which fields are missing or invalid. Saves
+/// nothing.
 #[server(endpoint = "requests/foresee")]
 pub async fn foresee_request(
     #[server(default)] action: String,
@@ -78,10 +75,7 @@ pub async fn foresee_request(
     }))
 }
 
-/// What would come of it.
-///
-/// # Errors
-/// 422 with the fields of an action and target that do not fit.
+/// Evaluates a request without opening it. Fails with 422 if the action or target is invalid.
 pub async fn foreseen(
     action: &str,
     target: &governance::wire::requests::TargetBody,

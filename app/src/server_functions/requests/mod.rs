@@ -1,4 +1,4 @@
-//! Acts on requests.
+//! Server functions that open, review and run requests.
 
 mod allow_older;
 mod cancel;
@@ -34,12 +34,11 @@ pub use review::{ReviewChoice, ReviewRequest};
 pub use review_many::ReviewRequests;
 pub use start::StartRun;
 
-/// The page of a request.
 pub(crate) fn page_of(id: governance::ids::RequestId) -> String {
     format!("/approvals/{id}")
 }
 
-/// The page on which several requests are reviewed together.
+/// Returns the URL of the page that reviews these requests together.
 pub(crate) fn page_of_many(ids: &[governance::ids::RequestId]) -> String {
     let query: Vec<_> = ids.iter().map(|id| format!("request={id}")).collect();
     format!("/approvals/bulk?{}", query.join("&"))

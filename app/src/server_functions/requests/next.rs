@@ -1,4 +1,4 @@
-//! What opens after a decision.
+//! Picks the request to show after a review.
 
 use governance::ids::RequestId;
 use service::page::Seek;
@@ -8,8 +8,8 @@ use service::{Caller, System};
 use super::page_of;
 use crate::page;
 
-/// The request with this number if it needs the reader, or else the first that does. `None` where nothing does, or can't be
-/// read: the decision is recorded in any case.
+/// Returns request `number` if it needs the viewer's review, or else the first request that does. Errors give `None`,
+/// because the review is already recorded.
 pub(super) async fn needing(system: &System, caller: &Caller, number: Option<u64>) -> Option<RequestId> {
     let next = if number.is_some() { first(system, caller, number).await } else { None };
     match next {
@@ -24,7 +24,8 @@ async fn first(system: &System, caller: &Caller, number: Option<u64>) -> Option<
     found.ok()?.items.first().map(|line| line.id)
 }
 
-/// The page of a request beside the list of which `list` tells.
+/// Returns a request's URL with `list`, the query string of the list shown next to it. Drops a query that isn't safe in
+/// a redirect.
 pub(super) fn beside(id: RequestId, list: &str) -> String {
     let (alone, address) = (page_of(id), format!("{}?{list}", page_of(id)));
     if list.is_empty() || page::local(&address) != address { alone } else { address }

@@ -1,15 +1,11 @@
-//! Nudging who can finish a request.
+//! Nudges a request's approvers.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Nudges those who can still finish a stale request.
-///
-/// # Errors
-/// 404 `request not found`, 403 without the permission, 409 where it is not stale, decided, or nobody can finish
-/// it, 429 after a nudge of late.
+/// Nudges the members who can still complete a stale request's approval. Fails with 429 soon after another nudge.
 #[server(endpoint = "requests/nudge")]
 pub async fn nudge_request(request: RequestId) -> Result<(), Refused> {
     use crate::form;

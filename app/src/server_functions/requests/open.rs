@@ -1,4 +1,4 @@
-//! Asking for an action.
+//! Opens a request.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,10 @@ use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Opens a request: one, however often one rendering of the form (`once`) sends it. With `intent=preview` it opens nothing: the form comes back as it was typed, with
-/// no complaint, and its page shows what would apply.
+/// Opens a request. `once` is the form's idempotency key.
 ///
-/// # Errors
-/// 422 with fields to mend, or `policy violations`; 403 without the permission.
+/// With `intent=preview`, opens nothing and returns an empty error, so that the page refills the form and shows which
+/// policies would apply.
 #[server(endpoint = "requests/open")]
 pub async fn open_request(
     #[server(default)] action: String,
@@ -77,7 +76,7 @@ pub async fn open_request(
     Ok(())
 }
 
-/// A refusal with all that is wrong within the payload beside the one field that the form has for it.
+/// Merges all errors about the payload into `payload.text`, the form's only field for it.
 fn beside_text(refused: Refused) -> Refused {
     let parts = ["payload.json", "payload.text"];
     let path = |field: &str| parts.into_iter().find_map(|part| field.strip_prefix(part)).map(str::to_owned);
@@ -94,7 +93,7 @@ fn beside_text(refused: Refused) -> Refused {
     Refused { errors, ..refused }
 }
 
-/// The payload of the form; none where its text is empty.
+/// Builds the payload from the form's fields. Returns `None` if the text is empty.
 fn payload(
     media_type: &str,
     text: &str,
@@ -103,7 +102,7 @@ fn payload(
     use governance::payload::{ExactJson, JsonError};
     use governance::wire::requests::PayloadBody;
 
-    // Forms send every line break as two characters; files have one, and the digest is theirs.
+    // Browsers submit line breaks as CRLF. Convert them to LF, so that the digest matches the original file's.
     let (text, before) = (text.replace("\r\n", "\n"), before.replace("\r\n", "\n"));
     if text.trim().is_empty() {
         return match before.trim().is_empty() {

@@ -1,4 +1,4 @@
-//! What to tell a reviewer whom somebody, or they themselves, overtook.
+//! Explains a review that failed because the request was already decided, or the reviewer had already reviewed it.
 
 use chrono::Utc;
 use governance::event::EventKind;
@@ -12,15 +12,16 @@ use service::{Caller, Error, System, requests};
 use crate::Refused;
 use crate::kit::relative;
 
-/// What came of a review that was refused.
+/// The interpretation of a failed review.
 pub(super) enum Overtaken {
-    /// The very same review is recorded already: a second click, a page that was sent twice.
+    /// The same review is already recorded, such as after a double click. Counts as success.
     Recorded(Box<RequestView>),
-    /// Somebody was faster, or the reviewer decided otherwise before.
+    /// The review wasn't recorded, for the reason in the error.
     Refused(Refused),
 }
 
-/// Tells who was faster and when, where that is why `error` refused a review. Every other error stays as it is.
+/// Detects a repeated review, or rewrites `error` to say who decided first and when. Other errors pass through
+/// unchanged.
 pub(super) async fn overtaken(
     system: &System,
     caller: &Caller,
@@ -32,7 +33,7 @@ pub(super) async fn overtaken(
         error,
         Error::Refused(Refusal::AlreadyReviewed | Refusal::Closed(_) | Refusal::RequestNotFound | Refusal::NotEligible)
     );
-    // Who may not even see it is told nothing more than that.
+    // A caller who can't view the request gets only the original error.
     let detail = if late { requests::detail(system, caller, request).await.ok() } else { None };
     let Some(detail) = detail else { return Overtaken::Refused(error.into()) };
     let seen = detail.request;
@@ -48,7 +49,7 @@ pub(super) async fn overtaken(
     Overtaken::Refused(Refused { message: format!("{says}{kept}"), ..error.into() })
 }
 
-/// "Bo rejected this request 2 minutes ago." `None` where nobody was faster.
+/// Returns a sentence such as "Bo rejected this request 2 minutes ago.", or `None` if there was no earlier decision.
 fn says(seen: &RequestView, mine: Option<&ReviewView>, timeline: &[EventView], now: Timestamp) -> Option<String> {
     let ago = |at: Timestamp| relative(at.with_timezone(&Utc), now);
     if let Some(mine) = mine {

@@ -1,33 +1,29 @@
-//! What a reviewer typed: a comment, and in the question before a rejection its reason.
+//! Combines and validates a review's comment and the reason from the rejection dialog.
 
 use governance::request::Verdict;
 
 use super::ReviewChoice;
 use crate::Refused;
 
-/// The reason, and below it the comment that stood there before.
+/// Joins the reason and the comment with a blank line, skipping whichever is blank.
 pub fn all_typed(reason: &str, comment: &str) -> String {
     let typed: Vec<_> = [reason, comment].into_iter().filter(|text| !text.trim().is_empty()).collect();
     typed.join("\n\n")
 }
 
-/// The reason of a rejection or of a request for changes.
-///
-/// # Errors
-/// 422 where nothing was typed. Programs can reject without a reason, people who use the pages can't.
+/// Returns the text of a rejection or a request for changes, and fails with 422 if it's blank. The API can reject
+/// without a reason, but the pages require one.
 pub(super) fn reason_of(reason: &str, comment: &str) -> Result<String, Refused> {
     let typed = all_typed(reason, comment);
     if typed.is_empty() { Err(Refused::invalid().field("reason", t!(decision.reason_missing))) } else { Ok(typed) }
 }
 
-/// The decision that a form sends, and what is said with it.
-///
-/// # Errors
-/// 422 where nothing is decided: the form comes back with all that was typed.
+/// Returns the verdict and comment that the form submits. Fails with 422 if the choice isn't a verdict, so that the
+/// page refills the form.
 pub(super) fn decision(choice: ReviewChoice, reason: &str, comment: String) -> Result<(Verdict, String), Refused> {
     match choice {
         ReviewChoice::Approve if reason.trim().is_empty() => Ok((Verdict::Approve, comment)),
-        // Without a script, the reason is out of sight by now.
+        // Without JavaScript, the rejection reason is hidden by now, so don't submit it unseen.
         ReviewChoice::Approve => Err(Refused::new(422, t!(decision.reason_left_over))),
         ReviewChoice::Reject => Ok((Verdict::Reject, reason_of(reason, &comment)?)),
         ReviewChoice::Changes | ReviewChoice::Back => Err(Refused::new(422, "")),

@@ -1,15 +1,12 @@
-//! Gating a request anew.
+//! Re-evaluates a request against newer policy versions.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Puts a pending request under the current versions of its policies.
-///
-/// # Errors
-/// 403 without the permission; 409 where nothing is newer, or the request is decided; 422 where a newer version
-/// requires a reason that was not given.
+/// Moves a pending request to the current versions of its policies. Fails with 422 if a newer version requires a reason
+/// and the request has none.
 #[server(endpoint = "requests/reevaluate")]
 pub async fn reevaluate_request(request: RequestId) -> Result<(), Refused> {
     use crate::form;

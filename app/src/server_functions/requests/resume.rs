@@ -1,14 +1,11 @@
-//! Letting an executor try again.
+//! Resumes a blocked execution.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Lets Countersign try again to claim an approved request for its executor, where something stood in the way.
-///
-/// # Errors
-/// 409 where there is nothing to try again; 403 for a request of somebody else without `requests.manage`.
+/// Makes Countersign try again to claim an approved request for its executor, after the claim was blocked.
 #[server(endpoint = "requests/resume")]
 pub async fn resume_execution(request: RequestId) -> Result<(), Refused> {
     use crate::form;

@@ -1,14 +1,11 @@
-//! Taking one's own approval back.
+//! Retracts an approval.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Takes the reader's approval back while the request is pending.
-///
-/// # Errors
-/// 404 `request not found`; 409 where there is no approval to take back, or the request is decided.
+/// Retracts the viewer's approval while the request is pending.
 #[server(endpoint = "requests/retract")]
 pub async fn retract_approval(request: RequestId) -> Result<(), Refused> {
     use crate::form;

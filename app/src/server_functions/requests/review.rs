@@ -1,4 +1,4 @@
-//! Approving, rejecting, and requesting changes.
+//! Approves or rejects a request, or requests changes to it.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
@@ -6,27 +6,28 @@ use serde::{Deserialize, Serialize};
 
 use crate::Refused;
 
-/// What a reviewer chose.
+/// The button that a reviewer pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ReviewChoice {
     Approve,
     Reject,
-    /// Decides nothing: a comment that asks for changes.
+    /// Requests changes with a comment, without a verdict.
     Changes,
-    /// Neither: the form comes back as it was typed.
+    /// Returns to the form with its input intact, and submits nothing.
     Back,
 }
 
-/// Records the reader's review. Sent a second time it changes nothing and answers like the first. A rejection and a request
-/// for changes need a `reason`. After a decision, the next request that needs the reader opens: the one with the number
-/// `next`, or else the first. `list` is what the address says of the list beside the request. A delegate says with
-/// `onBehalfOf` for whom they decide. A `code` or a `passkey` confirms an approval, where a policy requires that.
+/// Records the viewer's review, and redirects to the next request that needs one. Submitting the same review again
+/// changes nothing and gives the same response.
 ///
-/// # Errors
-/// 422 without a reason, 404 `request not found`, 403 `you are not an eligible approver for this request`,
-/// 409 `already reviewed`; 409 for a request that is no longer pending, with who was faster and when, and for the
-/// approval of a superseded one that does not name the newer one's number.
+/// - `reason` is required to reject or to request changes.
+/// - `superseded_by` must be the newer request's number to approve a superseded request.
+/// - `on_behalf_of` is the member for whom a delegate decides.
+/// - `once` is the idempotency key of a request for changes.
+/// - `next` is the number of the request to show next, if it still needs the viewer's review.
+/// - `list` is the query string of the list shown next to the request.
+/// - `code` or `passkey` confirms an approval if a policy requires that.
 #[server(endpoint = "requests/review")]
 pub async fn review_request(
     request: RequestId,

@@ -1,4 +1,4 @@
-//! Approving and rejecting several requests at once.
+//! Approves or rejects several requests at once.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
@@ -6,12 +6,10 @@ use leptos::prelude::*;
 use super::ReviewChoice;
 use crate::Refused;
 
-/// Records the reader's review on each of several requests of equal action and payload. What is refused for one
-/// leaves the others; the page that follows tells what came of each.
+/// Records the viewer's review on several requests that have the same action and payload. A refused review doesn't
+/// affect the others, and the next page shows each result.
 ///
-/// # Errors
-/// Nothing was recorded: 404 `request not found` for any of them, 422 for a comment that is too long or requests
-/// that may not be decided together, or for a rejection without a `reason`.
+/// If this function fails, such as when a request isn't found, no review was recorded.
 #[server(endpoint = "requests/review-many")]
 pub async fn review_requests(
     #[server(default)] requests: Vec<RequestId>,

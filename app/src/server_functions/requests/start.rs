@@ -1,14 +1,12 @@
-//! Starting what was requested in the browser.
+//! Starts a manual run of an approved request.
 
 use governance::ids::RequestId;
 use leptos::prelude::*;
 
 use crate::Refused;
 
-/// Claims an approved request for someone who runs it themselves. A second click finds it started.
-///
-/// # Errors
-/// 409 where it is not approved, 422 `policy violations` with all that stands in the way.
+/// Claims an approved request for someone who runs it themselves. A repeated claim counts as success, so a double click
+/// is harmless.
 #[server(endpoint = "requests/start")]
 pub async fn start_run(request: RequestId) -> Result<(), Refused> {
     use crate::form;

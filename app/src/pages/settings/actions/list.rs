@@ -1,4 +1,4 @@
-//! `/settings/actions`.
+//! `/settings/actions`: the list of actions.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use crate::server_functions::actions::SwitchOnAction;
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, form, page};
 
-/// The organization's own actions, those that are ready to be switched on, and the built-in ones.
+/// Lists the custom actions, the ready-made actions that can be turned on, and the built-in actions.
 #[component]
 pub fn ActionsPage() -> impl IntoView {
     page::inside(
@@ -71,7 +71,7 @@ fn body(viewer: Viewer, protected: &BTreeMap<Action, usize>) -> impl IntoView + 
     }
 }
 
-/// An action with how many policies protect it. That isn't known of an archived one.
+/// Renders an action with the number of policies that protect it. `policies` is `None` for an archived action.
 fn row(action: ActionView, policies: Option<usize>, may: bool) -> impl IntoView {
     let ActionView { key, name, risk, targets, built_in, archived, .. } = action;
     let which = t!(own_actions.create_policy_for, name);

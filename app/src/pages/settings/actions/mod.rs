@@ -1,4 +1,4 @@
-//! The actions that can require approval: the built-in ones and the organization's own.
+//! Settings pages for built-in and custom actions.
 
 mod list;
 mod new;
@@ -10,7 +10,7 @@ pub use show::ActionPage;
 
 use governance::Action;
 
-/// The form for a new policy that protects an action.
+/// Returns the URL of the editor for a new policy that protects `action`.
 fn protect(action: Action) -> String {
     format!("/approval-policies/new?action={action}")
 }

@@ -1,4 +1,5 @@
-//! `/settings/new-action`. It isn't below `/settings/actions`, where each word is the key of an action.
+//! `/settings/new-action`: the form for a custom action. The path isn't below `/settings/actions`, because any segment
+//! there is an action's key.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -12,7 +13,6 @@ use crate::pages::settings::reader_with;
 use crate::server_functions::actions::CreateAction;
 use crate::{form, page};
 
-/// The form for a new action.
 #[component]
 pub fn NewActionPage() -> impl IntoView {
     page::inside(reader_with(Permission::PoliciesManage), |viewer| {

@@ -1,4 +1,4 @@
-//! `/settings/actions/{key}`.
+//! `/settings/actions/{key}`: one action.
 
 use governance::action::ActionBody;
 use governance::letters::capital;
@@ -24,7 +24,7 @@ use crate::session::{Viewer, system, viewer};
 use crate::status::sentence;
 use crate::{Refused, form, page};
 
-/// One action: what it means, which policies protect it, and how a pipeline requests it.
+/// Shows an action's definition, the policies that protect it, and an example pipeline command.
 #[component]
 pub fn ActionPage() -> impl IntoView {
     page::inside(
@@ -81,12 +81,12 @@ fn body(viewer: Viewer, action: ActionView, policies: Vec<Ref>) -> impl IntoView
     }
 }
 
-/// What an action means, and what protects it.
+/// An action's definition and the policies that protect it.
 #[component]
 fn Meaning(
     action: ActionView,
     policies: Vec<Ref>,
-    /// A form below has all but the key.
+    /// Whether the page also has the edit form, which shows every field except the key.
     editable: bool,
 ) -> impl IntoView {
     let protected = if policies.is_empty() && !action.archived {
@@ -104,7 +104,7 @@ fn Meaning(
     }
 }
 
-/// What the form for an action holds, for those who only read it.
+/// Renders the action's fields for viewers who can't edit them.
 fn details(action: &ActionView) -> impl IntoView + use<> {
     let headline = format!("{} {}", action.verb, example_target(&action.targets));
     let freeze = if action.blocked_by_freeze { t!(own_actions.frozen_refuse) } else { t!(own_actions.frozen_allow) };
@@ -121,7 +121,7 @@ fn details(action: &ActionView) -> impl IntoView + use<> {
     }
 }
 
-/// How a pipeline waits for approval and runs it.
+/// Renders an example command that waits for approval and then runs the action.
 fn pipeline(action: &ActionView) -> impl IntoView + use<> {
     let target = match action.targets.last() {
         Some(Scope::Environment) => " --project api --environment production",
@@ -170,11 +170,11 @@ fn EditAction(name: String, stored: ActionBody) -> impl IntoView {
     }
 }
 
-/// That an action is archived, with the way back.
+/// A notice that the action is archived, with a button to restore it.
 #[component]
 fn ArchivedNotice(
     key: Action,
-    /// Whether the reader can restore it.
+    /// Whether the viewer can restore the action.
     may: bool,
 ) -> impl IntoView {
     let restore = may.then(|| {

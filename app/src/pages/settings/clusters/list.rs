@@ -1,4 +1,4 @@
-//! `/settings/clusters`.
+//! `/settings/clusters`: the list of clusters.
 
 use governance::Permission;
 use governance::wire::directory::{ClusterView, EnvironmentView};
@@ -11,7 +11,7 @@ use crate::kit::{Card, Cell, Code, Column, EmptyState, Glyph, LinkButton, Row, T
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
-/// Every cluster with the environment that it counts as and how many environments it hosts.
+/// Lists each cluster with the environment name that it counts as, and the number of environments it hosts.
 #[component]
 pub fn ClustersPage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! Clusters.
+//! Settings pages for clusters.
 
 mod list;
 mod new;
@@ -8,7 +8,7 @@ pub use list::ClustersPage;
 pub use new::NewClusterPage;
 pub use show::ClusterPage;
 
-/// The form's fields, as the reader knows them.
+/// The form's field names and their labels, for the error summary.
 const LABELS: [(&str, &str); 5] = [
     ("name", t!(settings.name)),
     ("slug", t!(settings.slug)),

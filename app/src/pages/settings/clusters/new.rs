@@ -1,4 +1,4 @@
-//! `/settings/clusters/new`.
+//! `/settings/clusters/new`: the form for a new cluster.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -12,7 +12,6 @@ use crate::pages::settings::reader_with;
 use crate::server_functions::clusters::CreateCluster;
 use crate::{form, page};
 
-/// The form for a new cluster.
 #[component]
 pub fn NewClusterPage() -> impl IntoView {
     page::inside(reader_with(Permission::ResourcesManage), |viewer| {

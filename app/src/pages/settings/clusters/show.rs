@@ -1,4 +1,4 @@
-//! `/settings/clusters/{id}`.
+//! `/settings/clusters/{id}`: one cluster.
 
 use governance::ids::ClusterId;
 use governance::labels::Labels;
@@ -20,7 +20,7 @@ use crate::server_functions::clusters::{DeleteCluster, UpdateCluster};
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, form, page};
 
-/// One cluster: what it hosts, its name and labels, and its end.
+/// Shows a cluster's environments and executor, with forms to edit and delete the cluster.
 #[component]
 pub fn ClusterPage() -> impl IntoView {
     page::inside(load(), |(viewer, cluster, hosted, executing)| body(viewer, cluster, hosted, executing))
@@ -103,7 +103,7 @@ fn EditCluster(cluster: ClusterView) -> impl IntoView {
 #[component]
 fn DeleteCard(
     cluster: ClusterView,
-    /// It hosts nothing.
+    /// Whether the cluster hosts no environments.
     empty: bool,
 ) -> impl IntoView {
     let text = if empty { t!(clusters.delete_text) } else { t!(clusters.delete_text_in_use) };

@@ -1,4 +1,4 @@
-//! `/settings/members/{id}/deactivate`.
+//! `/settings/members/{id}/deactivate`: confirms a member's deactivation.
 
 use governance::Permission;
 use governance::ids::MemberId;
@@ -19,22 +19,22 @@ use crate::{Refused, form, page};
 struct Deactivation {
     viewer: Viewer,
     member: MemberView,
-    /// The addresses of their active duplicates.
+    /// The email addresses of the member's active duplicates.
     duplicates: Vec<String>,
-    /// What it would make impossible.
+    /// The policies and requests that the deactivation would block.
     impact: Impact,
     reopened: Vec<ReopenedRequest>,
     expiring: Vec<ExpiringRequest>,
 }
 
-/// Asks whether to deactivate a member, and shows what that would block, reopen or expire. Finding that out looks at all
-/// members and unfinished requests, so the member's own page doesn't do it.
+/// Asks whether to deactivate a member, and shows what that would block, reopen or expire. It's a separate page because
+/// the analysis reads all members and open requests.
 #[component]
 pub fn DeactivateMemberPage() -> impl IntoView {
     page::inside(load(), |deactivation| deactivation.map(body))
 }
 
-/// Leads to the member's page if there is nothing to ask.
+/// Redirects to the member's page and returns `None` if the member is inactive or the viewer can't deactivate them.
 async fn load() -> Result<Option<Deactivation>, Refused> {
     let id: MemberId = page::param("id")?;
     let (system, viewer) = (system()?, reader_with(Permission::MembersManage).await?);

@@ -1,4 +1,4 @@
-//! `/settings/members`.
+//! `/settings/members`: the list of members.
 
 use governance::Permission;
 use governance::ids::TeamId;
@@ -22,21 +22,21 @@ use crate::{Refused, page};
 
 const PATH: &str = "/settings/members";
 
-/// The id of what the filters narrow.
+/// The id of the element that is replaced when the filters change.
 const LIST: &str = "members";
 
-/// The fields of the filter as the address names them.
+/// The names of the filter's query parameters.
 mod field {
     pub const TEXT: &str = "q";
     pub const TEAM: &str = "team";
     pub const STATE: &str = "state";
 }
 
-/// The states that can be filtered by: the word in the address, and what it is called.
+/// The state filter's options, as (query value, label, is active).
 const STATES: [(&str, &str, bool); 2] =
     [("active", t!(members.active), true), ("deactivated", t!(members.deactivated), false)];
 
-/// What the address asks for. What means nothing counts as absent.
+/// The filters from the query string. Invalid values are ignored.
 #[derive(Default)]
 struct Wanted {
     text: Option<String>,
@@ -58,7 +58,7 @@ impl Wanted {
         Filter { text: self.text.clone(), team: self.team, active: self.state.map(|(.., active)| active) }
     }
 
-    /// The value of a field; empty where it does not narrow.
+    /// Returns the value of the filter `name`, or an empty string if it isn't set.
     fn value(&self, name: &str) -> String {
         let value = match name {
             field::TEXT => self.text.clone(),
@@ -68,14 +68,14 @@ impl Wanted {
         value.unwrap_or_default()
     }
 
-    /// The address of the list without one of the fields, from behind a place.
+    /// Returns the list's URL with the cursor `after` and all filters except `without`.
     fn address(&self, without: &str, after: Option<&str>) -> String {
         let given = [field::TEXT, field::TEAM, field::STATE].map(|name| (name, self.value(name)));
         let kept = given.iter().filter(|(name, _)| *name != without).map(|(name, value)| (*name, Some(value.as_str())));
         link(PATH, &kept.chain([("after", after)]).collect::<Vec<_>>())
     }
 
-    /// What narrows the list.
+    /// Returns a removable chip for each active filter.
     fn chips(&self, teams: &[Ref]) -> Vec<ActiveFilter> {
         let text = self.text.as_ref().map(|text| (field::TEXT, t!(members.search_chip, text = visible(text).0)));
         let team = self.team.map(|id| {
@@ -92,15 +92,14 @@ impl Wanted {
 struct Shown {
     viewer: Viewer,
     members: Page<MemberView>,
-    /// Empty unless the reader manages members.
+    /// Empty unless the viewer can manage members.
     duplicates: Vec<MemberView>,
     teams: Vec<Ref>,
     wanted: Wanted,
-    /// Whether this is not the first page.
     further: bool,
 }
 
-/// Everyone, with teams, org roles and state; narrowed by filters.
+/// Lists the members that match the filters, with their teams, org roles and state.
 #[component]
 pub fn MembersPage() -> impl IntoView {
     page::inside(load(), body)

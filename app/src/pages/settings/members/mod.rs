@@ -1,4 +1,4 @@
-//! Members.
+//! Settings pages for members.
 
 mod deactivate;
 mod list;

@@ -1,4 +1,4 @@
-//! `/settings/members/{id}`.
+//! `/settings/members/{id}`: one member.
 
 use governance::Permission;
 use governance::erasure::is_erased;
@@ -31,20 +31,19 @@ use crate::{Refused, form, page};
 struct Shown {
     viewer: Viewer,
     member: MemberView,
-    /// The member who counts in their place, if they are a duplicate.
     counted: Option<MemberView>,
-    /// Whether their email address is verified; absent where nothing can verify it.
+    /// Whether the member's email address is verified. `None` if it isn't and the server can't verify it.
     verified: Option<bool>,
     teams: Vec<Ref>,
     roles: Vec<OrgRoleView>,
-    /// What providers decide.
+    /// The attributes of the member that identity providers control.
     managed: Managed,
-    /// Those in which they have a part, for who manages members.
+    /// The delegations from and to this member. Empty unless the viewer can manage members.
     delegations: Vec<DelegationView>,
     moment: Moment,
 }
 
-/// One member: name, teams and org roles, and whether they are active.
+/// Shows a member's name, teams, org roles and state.
 #[component]
 pub fn MemberPage() -> impl IntoView {
     page::inside(load(), body)
@@ -82,14 +81,14 @@ pub(super) fn may_deactivate(viewer: &Viewer, member: &MemberView) -> bool {
     viewer.may(Permission::MembersManage) && viewer.caller.member.0 != member.id
 }
 
-/// Only owners can, who hold every permission.
+/// Only owners, who have every permission, can erase a member, and only a deactivated one.
 fn may_erase(viewer: &Viewer, member: &MemberView) -> bool {
     !member.active && Permission::ALL.iter().all(|permission| viewer.may(*permission))
 }
 
 fn body(shown: Shown) -> impl IntoView {
     let Shown { viewer, member, counted, verified, teams, roles, managed, delegations, moment } = shown;
-    // Nothing about an erased person can change any more.
+    // An erased member can't be changed anymore.
     let erased = is_erased(&member.email);
     let may = viewer.may(Permission::MembersManage) && !erased;
     let badges = view! { <MemberState active=member.active /> };
@@ -107,7 +106,7 @@ fn body(shown: Shown) -> impl IntoView {
         let text = t!(members.link_text, name = member.name);
         view! { <ShownOnce title=t!(members.link_title) text secret copy=t!(members.copy_link) /> }
     });
-    // A duplicate comes back only in the place of the other member.
+    // A duplicate can be reactivated only by replacing the member that it duplicates.
     let can_toggle = manages && (member.active || counted.is_none());
     let duplicate = counted.map(|counted| view! { <DuplicateCard id=member.id.to_string() counted can_keep=may /> });
     let activity = can_toggle.then(|| view! { <ActivityCard member=member.clone() deactivated_by /> });
@@ -174,7 +173,7 @@ fn EditCard(member: MemberView, teams: Vec<Ref>, roles: Vec<OrgRoleView>, manage
     }
 }
 
-/// The way back for a member who forgot their password.
+/// Creates a password reset link for a member who forgot their password.
 #[component]
 fn PasswordCard(id: String) -> impl IntoView {
     view! {
@@ -193,6 +192,7 @@ fn PasswordCard(id: String) -> impl IntoView {
     }
 }
 
+/// Deactivates or reactivates the member. `deactivated_by` names the identity provider that deactivated them, if any.
 #[component]
 fn ActivityCard(member: MemberView, deactivated_by: Option<String>) -> impl IntoView {
     if member.active {

@@ -1,4 +1,4 @@
-//! `/settings/org-roles`.
+//! `/settings/org-roles`: the list of org roles.
 
 use governance::Permission;
 use governance::wire::directory::OrgRoleView;
@@ -11,7 +11,8 @@ use crate::kit::{Badge, Card, Cell, Column, Glyph, LinkButton, Row, Table, Varia
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
-/// Every org role with what it carries and how many hold it. There are always the built-in ones.
+/// Lists each org role with its permissions and member count. The list is never empty, because built-in roles always
+/// exist.
 #[component]
 pub fn OrgRolesPage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! Org roles.
+//! Settings pages for org roles.
 
 mod list;
 mod new;
@@ -8,5 +8,5 @@ pub use list::OrgRolesPage;
 pub use new::NewOrgRolePage;
 pub use show::OrgRolePage;
 
-/// The form's fields, as the reader knows them.
+/// The form's field names and their labels, for the error summary.
 const LABELS: [(&str, &str); 2] = [("name", t!(org_roles.name)), ("permissions", t!(org_roles.permissions))];

@@ -1,4 +1,4 @@
-//! `/settings/org-roles/new`.
+//! `/settings/org-roles/new`: the form for a new org role.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -12,7 +12,6 @@ use crate::pages::settings::reader_with;
 use crate::server_functions::org_roles::CreateOrgRole;
 use crate::{form, page};
 
-/// The form for a new org role.
 #[component]
 pub fn NewOrgRolePage() -> impl IntoView {
     page::inside(reader_with(Permission::OrganizationManage), |viewer| {

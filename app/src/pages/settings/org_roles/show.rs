@@ -1,4 +1,4 @@
-//! `/settings/org-roles/{id}`.
+//! `/settings/org-roles/{id}`: one org role and its permissions.
 
 use governance::Permission;
 use governance::ids::OrgRoleId;
@@ -16,7 +16,6 @@ use crate::server_functions::org_roles::{DeleteOrgRole, UpdateOrgRole};
 use crate::session::{system, viewer};
 use crate::{Refused, form, page};
 
-/// One org role and what it carries.
 #[component]
 pub fn OrgRolePage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! `/settings/projects`.
+//! `/settings/projects`: the list of projects with their environments.
 
 use governance::Permission;
 use governance::wire::directory::ProjectView;
@@ -12,7 +12,6 @@ use crate::kit::{Card, Cell, Code, Column, EmptyState, Glyph, LinkButton, Row, T
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
-/// Every project with its environments.
 #[component]
 pub fn ProjectsPage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! Projects.
+//! Settings pages for projects.
 
 mod list;
 mod new;
@@ -10,11 +10,11 @@ pub use show::ProjectPage;
 
 use governance::wire::directory::ProjectView;
 
-/// The form's fields, as the reader knows them.
+/// The form's field names and their labels, for the error summary.
 const LABELS: [(&str, &str); 3] =
     [("name", t!(settings.name)), ("slug", t!(settings.slug)), ("aliases", t!(settings.aliases))];
 
-/// The environments of a project by name, each with the address of its page.
+/// Returns the name and settings URL of each of the project's environments.
 fn linked_environments(project: &ProjectView) -> Vec<(String, String)> {
     let environments = project.environments.iter();
     environments.map(|one| (one.name.clone(), format!("/settings/environments/{}", one.id))).collect()

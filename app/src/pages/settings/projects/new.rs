@@ -1,4 +1,4 @@
-//! `/settings/projects/new`.
+//! `/settings/projects/new`: the form for a new project.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -12,7 +12,6 @@ use crate::pages::settings::reader_with;
 use crate::server_functions::projects::CreateProject;
 use crate::{form, page};
 
-/// The form for a new project.
 #[component]
 pub fn NewProjectPage() -> impl IntoView {
     page::inside(reader_with(Permission::ResourcesManage), |viewer| {

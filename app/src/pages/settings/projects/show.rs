@@ -1,4 +1,4 @@
-//! `/settings/projects/{id}`.
+//! `/settings/projects/{id}`: one project.
 
 use governance::ids::ProjectId;
 use governance::wire::directory::{ClusterView, ProjectBody, ProjectView};
@@ -24,11 +24,13 @@ struct Shown {
     viewer: Viewer,
     project: ProjectView,
     clusters: Vec<ClusterView>,
+    /// The approval request for the change that the viewer just submitted.
     waiting: Option<RequestView>,
+    /// The executor and its recent executions. `None` unless the viewer can manage resources.
     executing: Option<Executing>,
 }
 
-/// One project: its name, its environments, and its end.
+/// Shows a project's environments and executor, with forms to edit and delete the project.
 #[component]
 pub fn ProjectPage() -> impl IntoView {
     page::inside(load(), body)

@@ -1,4 +1,4 @@
-//! `/settings/service-accounts/ids`.
+//! `/settings/service-accounts/ids`: the code host ids that are stored for the owner and actor names in ID tokens.
 
 use governance::letters::lower;
 use governance::pipelines::NameKind;
@@ -18,10 +18,10 @@ use crate::server_functions::service_accounts::ResetCodeHostId;
 use crate::session::{Viewer, system};
 use crate::{Refused, form, page};
 
-/// How many names are listed. A search finds the others.
+/// The number of names listed. Users can search for the rest.
 const MAX_ROWS: usize = 50;
 
-/// The ids behind the names in ID tokens, each with a way to reset it.
+/// Lists the stored ids, each with a button to reset it.
 #[component]
 pub fn CodeHostIdsPage() -> impl IntoView {
     page::inside(

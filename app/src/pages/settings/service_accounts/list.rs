@@ -1,4 +1,4 @@
-//! `/settings/service-accounts`.
+//! `/settings/service-accounts`: the list of service accounts with their scopes.
 
 use governance::wire::service_accounts::ServiceAccountView;
 use leptos::prelude::*;
@@ -11,7 +11,6 @@ use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, 
 use crate::session::{Viewer, system};
 use crate::{Refused, page};
 
-/// Every service account with its scopes.
 #[component]
 pub fn ServiceAccountsPage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! Service accounts.
+//! Settings pages for service accounts.
 
 mod ids;
 mod list;
@@ -16,14 +16,11 @@ use super::reader_with;
 use crate::Refused;
 use crate::session::Viewer;
 
-/// The form's fields, as the reader knows them.
+/// The form's field names and their labels, for the error summary.
 const LABELS: [(&str, &str); 3] =
     [("name", t!(service_accounts.name)), ("team", t!(service_accounts.team)), ("scopes", t!(service_accounts.scopes))];
 
-/// The reader, who manages service accounts.
-///
-/// # Errors
-/// 403 for anyone else.
+/// Returns the viewer if they can manage both members and tokens, and fails with 403 otherwise.
 async fn reader() -> Result<Viewer, Refused> {
     reader_with(Permission::MembersManage).await?;
     reader_with(Permission::TokensManage).await

@@ -1,4 +1,4 @@
-//! `/settings/service-accounts/new`.
+//! `/settings/service-accounts/new`: the form for a new service account.
 
 use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountBody;
@@ -14,7 +14,6 @@ use crate::server_functions::service_accounts::CreateServiceAccount;
 use crate::session::system;
 use crate::{Refused, form, page};
 
-/// The form for a new service account.
 #[component]
 pub fn NewServiceAccountPage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! `/settings/service-accounts/{id}`.
+//! `/settings/service-accounts/{id}`: one service account.
 
 use governance::CodeHost;
 use governance::ids::MemberId;
@@ -26,7 +26,7 @@ use crate::server_functions::tokens::{RevokeToken, RotateToken};
 use crate::session::{Viewer, system};
 use crate::{Refused, form, page};
 
-/// What the ids of the fields of a new trusted pipeline and of a new token begin with. The account has a name, too.
+// These prefixes keep element ids unique, because forms on this page share field names such as `name`.
 const PIPELINE: &str = "pipeline-";
 const TOKEN: &str = "token-";
 
@@ -38,7 +38,7 @@ struct Shown {
     moment: Moment,
 }
 
-/// One service account: the pipelines that it trusts, its API tokens, and what it can do.
+/// Shows a service account's trusted pipelines, API tokens and scopes.
 #[component]
 pub fn ServiceAccountPage() -> impl IntoView {
     page::inside(load(), body)
@@ -110,13 +110,14 @@ fn table(
     (!rows.is_empty()).then(|| view! { <Table caption columns>{rows}</Table> }.into_any())
 }
 
-/// What is wrong with a form whose fields have ids that begin so.
+/// Returns the form's errors, each linked to its field's element id, which starts with `prefix`.
 fn problems(form: Typed, prefix: &str, labels: &[(&str, &str)]) -> Vec<(String, String)> {
     let here = |field: String| if field.is_empty() { field } else { format!("{prefix}{field}") };
     form.problems(labels).into_iter().map(|(field, says)| (here(field), says)).collect()
 }
 
-/// The form that trusts a pipeline; open from the beginning where it is the next step, or was refused.
+/// The form that adds a trusted pipeline. It starts expanded after an error, or if `first` says that the account has no
+/// pipelines or tokens yet.
 #[component]
 fn NewPipeline(account: String, first: bool) -> impl IntoView {
     let form = Typed::new(form::of::<TrustPipeline>());

@@ -1,4 +1,4 @@
-//! `/settings/teams`.
+//! `/settings/teams`: the list of teams.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -10,7 +10,7 @@ use crate::kit::{Card, Cell, Column, EmptyState, Glyph, LinkButton, Row, Table, 
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
-/// Every team with its first few members.
+/// Lists each team with its first few members.
 #[component]
 pub fn TeamsPage() -> impl IntoView {
     page::inside(

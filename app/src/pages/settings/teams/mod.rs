@@ -1,4 +1,4 @@
-//! Teams.
+//! Settings pages for teams.
 
 mod list;
 mod new;
@@ -8,5 +8,5 @@ pub use list::TeamsPage;
 pub use new::NewTeamPage;
 pub use show::TeamPage;
 
-/// The form's fields, as the reader knows them.
+/// The form's field names and their labels, for the error summary.
 const LABELS: [(&str, &str); 2] = [("name", t!(teams.name)), ("members", t!(teams.members))];

@@ -1,4 +1,4 @@
-//! `/settings/teams/new`.
+//! `/settings/teams/new`: the form for a new team.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -14,7 +14,6 @@ use crate::server_functions::teams::CreateTeam;
 use crate::session::system;
 use crate::{Refused, form, page};
 
-/// The form for a new team.
 #[component]
 pub fn NewTeamPage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! `/settings/teams/{id}`.
+//! `/settings/teams/{id}`: one team and its members.
 
 use governance::Permission;
 use governance::ids::{MemberId, TeamId};
@@ -19,7 +19,6 @@ use crate::server_functions::teams::{DeleteTeam, UpdateTeam};
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, form, page};
 
-/// One team and who is in it.
 #[component]
 pub fn TeamPage() -> impl IntoView {
     page::inside(load(), |(viewer, team, members)| {
@@ -35,7 +34,8 @@ pub fn TeamPage() -> impl IntoView {
     })
 }
 
-/// With everyone to choose from, and whom the groups of providers choose, for those who may change it.
+/// Loads the team. If the viewer can edit it, also loads all members and the memberships that identity providers
+/// control.
 async fn load() -> Result<(Viewer, TeamView, Option<(Vec<MemberView>, Managed)>), Refused> {
     let id: TeamId = page::param("id")?;
     let (system, viewer) = (system()?, viewer().await?);

@@ -1,4 +1,4 @@
-//! `/settings/tokens`.
+//! `/settings/tokens`: the list of API tokens.
 
 use governance::Permission;
 use governance::wire::directory::TokenView;
@@ -22,7 +22,7 @@ struct Shown {
     moment: Moment,
 }
 
-/// Every token with its scopes and last use, and the secret of one that was just created or rotated.
+/// Lists each token with its scopes and last use. Also shows the secret of a token that was just created or rotated.
 #[component]
 pub fn TokensPage() -> impl IntoView {
     page::inside(load(), body)

@@ -1,4 +1,4 @@
-//! API tokens.
+//! Settings pages for API tokens.
 
 mod list;
 mod new;

@@ -1,4 +1,4 @@
-//! `/settings/tokens/new`.
+//! `/settings/tokens/new`: the form for a new API token.
 
 use governance::Permission;
 use governance::wire::directory::TokenScope;
@@ -14,7 +14,6 @@ use crate::pages::settings::reader_with;
 use crate::server_functions::tokens::IssueToken;
 use crate::{form, page};
 
-/// The form that creates a token.
 #[component]
 pub fn NewTokenPage() -> impl IntoView {
     page::inside(reader_with(Permission::TokensManage), |viewer| {

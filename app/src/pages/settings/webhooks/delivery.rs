@@ -1,4 +1,4 @@
-//! `/settings/webhooks/{id}/deliveries/{delivery}`.
+//! `/settings/webhooks/{id}/deliveries/{delivery}`: one webhook delivery.
 
 use governance::Permission;
 use governance::ids::{DeliveryId, WebhookId};
@@ -17,7 +17,7 @@ use crate::server_functions::webhooks::RetryDelivery;
 use crate::session::{Viewer, system};
 use crate::{Refused, form, page};
 
-/// One delivery: how it stands, every attempt with its answer, and what is sent.
+/// Shows a delivery's state, each attempt with its response, and the HTTP request that is sent.
 #[component]
 pub fn DeliveryPage() -> impl IntoView {
     page::inside(load(), |(viewer, webhook, detail)| body(viewer, webhook, detail))
@@ -66,7 +66,7 @@ fn body(viewer: Viewer, webhook: WebhookView, detail: DeliveryDetail) -> impl In
 #[component]
 fn DeliveryFacts(
     delivery: DeliveryView,
-    /// Whether anything is sent to its webhook.
+    /// Whether the delivery's webhook is enabled.
     enabled: bool,
     moment: Moment,
 ) -> impl IntoView {

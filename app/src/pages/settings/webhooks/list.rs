@@ -1,4 +1,4 @@
-//! `/settings/webhooks`.
+//! `/settings/webhooks`: the list of webhooks.
 
 use governance::Permission;
 use governance::names::sort_key;
@@ -14,14 +14,14 @@ use crate::pages::settings::reader_with;
 use crate::session::{Viewer, system};
 use crate::{Refused, page};
 
-/// Every webhook with its events, its state and its last delivery.
+/// Lists each webhook with its events, state and last delivery.
 #[component]
 pub fn WebhooksPage() -> impl IntoView {
     page::inside(
         async {
             let viewer = reader_with(Permission::OrganizationManage).await?;
             let mut webhooks = webhooks::list(&system()?, &viewer.caller).await?;
-            // Only here: the REST API keeps its order.
+            // Sort here rather than in the service, so that the REST API keeps its order.
             webhooks.sort_by_cached_key(|webhook| sort_key(&webhook.name));
             Ok::<_, Refused>((viewer, webhooks))
         },

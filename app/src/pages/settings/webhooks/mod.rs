@@ -1,4 +1,4 @@
-//! Webhooks.
+//! Settings pages for webhooks.
 
 mod delivery;
 mod list;
@@ -10,7 +10,7 @@ pub use list::WebhooksPage;
 pub use new::NewWebhookPage;
 pub use show::WebhookPage;
 
-/// The form's fields, as the reader knows them.
+/// The form's field names and their labels, for the error summary.
 const LABELS: [(&str, &str); 5] = [
     ("name", t!(webhooks.name)),
     ("url", t!(webhooks.url)),

@@ -1,4 +1,4 @@
-//! `/settings/webhooks/new`.
+//! `/settings/webhooks/new`: the form for a new webhook.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -15,7 +15,7 @@ use crate::pages::settings::reader_with;
 use crate::server_functions::webhooks::CreateWebhook;
 use crate::{form, page};
 
-/// The form for a new webhook, filled in from a preset where the address names one.
+/// The form for a new webhook. `?preset=` prefills it.
 #[component]
 pub fn NewWebhookPage() -> impl IntoView {
     page::inside(reader_with(Permission::OrganizationManage), |viewer| {
@@ -28,7 +28,7 @@ pub fn NewWebhookPage() -> impl IntoView {
             url: String::new(),
             events: events.unwrap_or_default(),
             enabled: true,
-            // Who reads events from now on reads them as CDEvents will have them.
+            // New webhooks default to the upcoming CDEvents version, since they have no existing receivers to break.
             cdevents: (format == Format::Standard).then_some(CdEventsVersion::V06),
             chat: (format == Format::Slack).then_some(Chat::Auto),
         };

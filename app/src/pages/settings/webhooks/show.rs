@@ -1,4 +1,4 @@
-//! `/settings/webhooks/{id}`.
+//! `/settings/webhooks/{id}`: one webhook.
 
 use governance::Permission;
 use governance::ids::WebhookId;
@@ -26,18 +26,19 @@ use crate::server_functions::webhooks::{
 use crate::session::{Viewer, system};
 use crate::{Refused, form, page};
 
-/// How many deliveries stand on a page, beside everything else.
 const SHOWN: u64 = 10;
 
 struct WebhookPageData {
     viewer: Viewer,
     webhook: WebhookView,
     deliveries: Page<DeliveryView>,
+    /// The state that the deliveries are filtered by.
     state: Option<DeliveryState>,
+    /// The cursor of this page of deliveries.
     after: Option<String>,
 }
 
-/// One webhook: how it stands, what was sent, what it is, and its secret where that was just made.
+/// Shows a webhook's status, deliveries and settings, and its secret if that was just created or rotated.
 #[component]
 pub fn WebhookPage() -> impl IntoView {
     page::inside(load(), body)
@@ -94,7 +95,7 @@ fn EditWebhook(webhook: WebhookView) -> impl IntoView {
     let form = Typed::new(form::of::<UpdateWebhook>());
     let id = webhook.id.to_string();
     let format = webhook.format;
-    // What is kept of a Slack webhook's address is shown as its hint: empty means that it stays.
+    // A Slack webhook's URL is a secret, so its redacted form appears only as a hint. An empty field keeps the URL.
     let url = if format == Format::Slack { String::new() } else { webhook.url.clone() };
     let keeps = (format == Format::Slack).then_some(webhook.url);
     let stored = WebhookBody {
@@ -118,7 +119,7 @@ fn EditWebhook(webhook: WebhookView) -> impl IntoView {
     }
 }
 
-/// What was sent or is to be, in one state or in all, a part at a time.
+/// A page of the webhook's deliveries, optionally filtered by state.
 #[component]
 fn Deliveries(
     webhook: WebhookView,

@@ -20,7 +20,7 @@ use tower_sessions::Session;
 use super::Viewer;
 use crate::form::Unsent;
 
-/// How often a session's last-use time is updated. Updating it on every request would cause too many writes.
+/// The minimum time between updates of a session's last use. Updating on every request would cause too many writes.
 const SEEN: TimeDelta = TimeDelta::minutes(10);
 
 /// The logged-in user, as stored in the session.

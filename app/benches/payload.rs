@@ -1,4 +1,4 @@
-//! How long the reader's view of a payload of 5 MB takes, beside one of 5 kB.
+//! Compares the time to render a 5 MB payload with the time for a 5 kB payload.
 //!
 //! `cargo bench -p app --features ssr --bench payload`
 
@@ -9,7 +9,7 @@ fn main() {
     use leptos::prelude::*;
     use std::time::{Duration, Instant};
 
-    /// How often each is measured; the best counts.
+    /// Number of runs per case. The fastest run is reported.
     const ROUNDS: usize = 5;
 
     let lines = |count: usize, changed: &str| -> String {

@@ -1,4 +1,4 @@
-//! The actions that the reader's organization has, wherever a page names one or offers them.
+//! Names, groups and select options for the actions of the current organization.
 
 use governance::action::{Actions, Category, Definition};
 use governance::letters::capital;
@@ -7,17 +7,17 @@ use leptos::prelude::*;
 
 use crate::kit::Choice;
 
-/// Those of the organization that is open: [`crate::page::inside`] puts them into the context.
+/// Returns the current organization's actions, which [`crate::page::inside`] puts into the context.
 pub fn known() -> Actions {
     use_context::<Actions>().unwrap_or_default()
 }
 
-/// An action's name, as people read it.
+/// Returns the action's display name.
 pub fn name(action: Action) -> String {
     known().name(action).into_owned()
 }
 
-/// Some of the actions to choose from, by group, each with its risk.
+/// Returns select options for the actions that match `filter`, grouped by category and labelled with their risk.
 pub fn choices(wanted: impl Fn(&Definition) -> bool) -> Vec<Choice> {
     let choice = |definition: &Definition| {
         let label = t!(own_actions.choice, name = definition.name, risk = definition.risk.word());
@@ -26,7 +26,7 @@ pub fn choices(wanted: impl Fn(&Definition) -> bool) -> Vec<Choice> {
     known().all().filter(|definition| wanted(definition)).map(choice).collect()
 }
 
-/// The heading under which an action is offered.
+/// Returns the heading of the option group that the action belongs to.
 pub fn group(definition: &Definition) -> &'static str {
     match definition.category() {
         Category::Project => t!(own_actions.project_actions),
@@ -36,7 +36,7 @@ pub fn group(definition: &Definition) -> &'static str {
     }
 }
 
-/// The kinds of target that an action can have: "an environment", "the organization, a project or an environment".
+/// Describes the kinds of target for a sentence: "an environment", "the organization, a project or an environment".
 pub fn targets_in_words(targets: &[Scope]) -> String {
     if *targets == [Scope::Cluster] {
         return t!(own_actions.a_cluster_or_its_environment).to_owned();
@@ -48,7 +48,7 @@ pub fn targets_in_words(targets: &[Scope]) -> String {
     }
 }
 
-/// The same for a column: "Environment", "Project, cluster", "Any".
+/// Lists the kinds of target for a table cell: "Environment", "Project, cluster", "Any".
 pub fn targets_listed(targets: &[Scope]) -> String {
     if *targets == [Scope::Cluster] {
         return t!(own_actions.cluster_or_its_environments).to_owned();
@@ -69,7 +69,7 @@ fn kind_in_words(target: Scope) -> &'static str {
     }
 }
 
-/// A target as an example of the narrowest kind that an action can have.
+/// Returns an example target of the narrowest kind in `targets`.
 pub fn example_target(targets: &[Scope]) -> &'static str {
     match targets.last() {
         Some(Scope::Environment) => "api / production",
@@ -79,7 +79,6 @@ pub fn example_target(targets: &[Scope]) -> &'static str {
     }
 }
 
-/// The page of an action.
 pub fn page_of(action: Action) -> String {
     format!("/settings/actions/{action}")
 }

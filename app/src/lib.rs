@@ -1,12 +1,12 @@
-//! Countersign in the browser: server-rendered pages, and the islands among them that react.
+//! Countersign's web UI: server-rendered pages and their interactive islands.
 //!
-//! Every page is a complete document and works without JavaScript. Small parts react through custom elements in `public/`,
-//! which only pages that have them load. `npm run types` in `end2end` checks their types. An island loads the wasm, so
-//! only the preview of the policy editor is one: it runs the rules in the browser. The server draws that preview until
-//! the wasm is there.
+//! Every page is a complete document and works without JavaScript. Small interactions use the custom elements in
+//! `public/`, which load only on pages that use them. `npm run types` in `end2end` type-checks those scripts. An island
+//! needs the wasm bundle, so the only island is the policy editor's preview, which evaluates the rules in the browser.
+//! The server renders the preview until the wasm has loaded.
 //!
-//! Two builds of one crate. `ssr` is linked into the server and holds everything. `islands` is the
-//! wasm, which holds the islands, the server functions they call, and nothing of the pages.
+//! The crate has two builds. `ssr` contains everything and is linked into the server. `islands` is the wasm bundle,
+//! which contains only the islands and the server functions that they call.
 
 #[macro_use(t)]
 extern crate words;

@@ -1,4 +1,4 @@
-//! Whether the audit log is what was recorded.
+//! Shows the result of the audit log's integrity check.
 
 use governance::wire::audit::{VerificationStatus, VerificationView};
 use leptos::prelude::*;
@@ -9,7 +9,7 @@ use crate::kit::{Button, Code, Form, Glyph, Icon, Notice, Size, Tone};
 use crate::moment::Moment;
 use crate::server_functions::audit::VerifyLog;
 
-/// What the server knows of its own log, in a line; what is wrong with it, above everything else.
+/// A status line for an intact or unverified log, or a prominent notice if verification failed.
 #[component]
 pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
     let verify = view! {
@@ -46,7 +46,7 @@ pub fn AuditStatus(known: VerificationView, moment: Moment) -> impl IntoView {
                     t!(audit.verified_up_to, number = last)
                 }
             };
-            // The newest on that page is the event itself, or where it is gone, the one before.
+            // The linked page starts with the broken event, or with the previous event if the broken one was deleted.
             let there = format!("/audit?after={}#event-{sequence}", sequence.saturating_add(1));
             view! {
                 <Notice tone=Tone::Danger title=t!(audit.broken_title, number = sequence)>

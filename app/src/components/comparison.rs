@@ -1,4 +1,4 @@
-//! Whether a version of a policy is weaker or stronger than another one.
+//! Shows how two versions of a policy differ, and whether the new one is weaker or stronger.
 
 use governance::analysis::{Change, PolicyFinding};
 use governance::policy::words::FieldChange;
@@ -8,10 +8,9 @@ use words::view;
 
 use crate::kit::{Fact, Facts, Notice, Tone};
 
-/// The change in strength, with a request that shows it, and what analysis would find wrong with the policy then.
+/// Shows the change in strength, example requests that demonstrate it, and the analysis findings for the new version.
 #[component]
 pub fn Strength(
-    /// The comparison.
     comparison: ComparisonView,
 ) -> impl IntoView {
     let ComparisonView { change, says, weaker, stronger, fields, findings, .. } = comparison;
@@ -46,7 +45,7 @@ pub fn Strength(
     }
 }
 
-/// What analysis would find wrong with the policy in the form.
+/// Warnings that policy analysis would raise for the draft.
 #[component]
 fn WouldBeFound(findings: Vec<PolicyFinding>) -> impl IntoView {
     let notices = findings.into_iter().map(|finding| {
@@ -59,10 +58,9 @@ fn WouldBeFound(findings: Vec<PolicyFinding>) -> impl IntoView {
     notices.collect_view()
 }
 
-/// The fields that two versions fill in differently.
+/// Lists the fields that differ between two versions, with their old and new values.
 #[component]
 pub fn FieldChanges(
-    /// What each was, and what it is.
     changes: Vec<FieldChange>,
 ) -> impl IntoView {
     if changes.is_empty() {

@@ -1,4 +1,4 @@
-//! The frame of every page inside, filled for its reader.
+//! The layout of all pages that require a login.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -11,14 +11,12 @@ use crate::kit::{Glyph, Notice, Tone};
 use crate::session::Viewer;
 use crate::{form, manual, page};
 
-/// A page within the frame: navigation, organizations, reader, theme, and the notice of the last post.
+/// Wraps a page in the navigation, organization switcher, user menu and flash message.
 ///
-/// [`page::inside`] puts every page into it; the page writes its own `<Title>`.
+/// [`page::inside`] applies this layout to every page. The page sets its own `<Title>`.
 #[component]
 pub fn Inside(
-    /// The reader.
     viewer: Viewer,
-    /// The page.
     children: Children,
 ) -> impl IntoView {
     let address = page::address();
@@ -39,11 +37,11 @@ pub fn Inside(
         }
     });
     let running = viewer.running.clone();
-    // It stays as it is while it says the same, so that no button is taken away from under a finger.
+    // Live updates replace the banners only when the key changes, so a button doesn't vanish during a click.
     let key = alarm_key(&viewer);
     let mine = running.mine.map(|session| view! { <SessionBar session moment /> });
     let others = (!running.others.is_empty()).then(|| view! { <SessionsLine sessions=running.others moment /> });
-    // Empty it stands there, too: a session may begin and end while the page is read.
+    // Render the container even when it's empty, because a session can start while the page is open.
     let bar = view! { <div class="alarm" id="alarm" data-live=key>{alarm} {mine} {others}</div> }.into_any();
     view! {
         <Frame
@@ -76,7 +74,7 @@ pub fn Inside(
     }
 }
 
-/// What the reader is told of above every page, in short.
+/// Returns a key that identifies the audit fault and break-glass sessions shown above every page.
 fn alarm_key(viewer: &Viewer) -> String {
     let fault = viewer.alarm.iter().map(|fault| format!("fault-{}", fault.sequence));
     let mine = viewer.running.mine.iter().map(|session| session.id.to_string());
@@ -84,7 +82,7 @@ fn alarm_key(viewer: &Viewer) -> String {
     fault.chain(mine).chain(others).collect::<Vec<_>>().join(" ")
 }
 
-/// What the reader can go to, the areas that people use most first: a phone has no place for all.
+/// Returns the navigation items that the user can access, most used first, because a phone can't show them all.
 fn areas(viewer: &Viewer) -> Vec<NavItem> {
     let mut areas =
         vec![NavItem::new(t!(frame.approvals), "/approvals", Glyph::Inbox).waiting(viewer.counts.waiting_for_me)];

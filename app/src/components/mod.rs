@@ -1,4 +1,4 @@
-//! What pages are composed of: components that know the domain and fetch nothing.
+//! The components that pages are built from. They know the domain, but don't load data.
 
 #[cfg(feature = "ssr")]
 pub mod accounts;

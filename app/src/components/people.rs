@@ -1,14 +1,13 @@
-//! People, for a field to suggest.
+//! A list of people for autocompletion in text fields.
 
 use leptos::prelude::*;
 
-/// The suggestions for text fields whose `list` attribute is `id`. Choosing a person enters their email address. Fields
+/// Suggestions for text fields whose `list` attribute is `id`. Choosing a person enters their email address. Fields
 /// share one list, because it can have thousands of people.
 #[component]
 pub fn PeopleList(
-    /// The id.
     id: &'static str,
-    /// The name and the email address of each.
+    /// Each person's name and email address.
     people: Vec<(String, String)>,
 ) -> impl IntoView {
     let options = people.into_iter().map(|(name, email)| view! { <option value=email>{name}</option> }).collect_view();

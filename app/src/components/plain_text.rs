@@ -1,4 +1,4 @@
-//! Reasons and results: text that pipelines and programs write as often as people, so it is no Markdown.
+//! Renders reasons and results. They aren't treated as Markdown, because pipelines write them as often as people do.
 
 use governance::markdown;
 use governance::terminal::{Colour, Ink, settled};
@@ -8,16 +8,15 @@ use words::view;
 use super::markdown::addresses;
 use super::requests::visible::{code, signs, visible};
 
-/// The longest text that is shown at once: in lines, and in bytes where the lines are long.
+/// A text with more lines or more bytes than this is collapsed.
 const WHOLE_MOST: (usize, usize) = (15, 1_600);
-/// How much of a longer one is shown at once.
+/// The size of the visible start of a collapsed text.
 const FIRST: (usize, usize) = (10, 1_200);
 
-/// A text as it was written: its lines, its spaces and its colours, with web addresses as links. Of a long one the
-/// beginning is shown, and the rest when the reader asks for it.
+/// Renders text with its line breaks, spaces and ANSI colours, and turns URLs into links. A long text is collapsed to a
+/// preview that the user can expand.
 #[component]
 pub fn PlainText(
-    /// As it was written.
     #[prop(into)]
     text: String,
 ) -> impl IntoView {
@@ -38,12 +37,12 @@ pub fn PlainText(
     view! { <div class="plain-text">{first}</div> {rest} }
 }
 
-/// The same on one line and without colours, for lists.
+/// Joins the text into one line, removes colours and reveals hidden characters, for use in lists.
 pub fn one_line(text: &str) -> String {
     visible(&markdown::plain(text)).0.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// What is shown at once, and the rest.
+/// Splits a text into the visible preview and the collapsed rest.
 fn folded(text: &str) -> (&str, &str) {
     if text.len() <= WHOLE_MOST.1 && text.matches('\n').count() < WHOLE_MOST.0 {
         return (text, "");
@@ -52,7 +51,7 @@ fn folded(text: &str) -> (&str, &str) {
     if lines <= FIRST.1 {
         return (&text[..lines], &text[lines + 1..]);
     }
-    // Between two lines, or at least between two words.
+    // Split between lines if possible, or else between words.
     let first = &text[..text.floor_char_boundary(FIRST.1)];
     match first.rfind('\n') {
         Some(at) => (&text[..at], &text[at + 1..]),
@@ -60,6 +59,7 @@ fn folded(text: &str) -> (&str, &str) {
     }
 }
 
+/// Renders text with ANSI colours. `ink` carries the current style from one call to the next.
 fn drawn(text: &str, ink: &mut Ink) -> Vec<AnyView> {
     let mut views = Vec::new();
     let (mut at, mut now, mut run) = (0, *ink, String::new());
@@ -80,7 +80,7 @@ fn drawn(text: &str, ink: &mut Ink) -> Vec<AnyView> {
     views
 }
 
-/// Nothing for an empty text, of which Leptos makes a space.
+/// Renders text in one style. Returns `None` for empty text, which Leptos would render as a space.
 fn inked(text: &str, ink: Ink) -> Option<AnyView> {
     (!text.is_empty()).then(|| match class(ink) {
         "" => linked(text).into_any(),
@@ -88,7 +88,7 @@ fn inked(text: &str, ink: Ink) -> Option<AnyView> {
     })
 }
 
-/// Text in which web addresses are links.
+/// Renders text with its URLs as links.
 fn linked(text: &str) -> Vec<AnyView> {
     let plain = |part: &str| (!part.is_empty()).then(|| part.to_owned().into_any());
     let mut views = Vec::new();
@@ -104,7 +104,7 @@ fn linked(text: &str) -> Vec<AnyView> {
     views
 }
 
-/// The class by which the style sheet draws as a terminal would; empty for ordinary text.
+/// Returns the CSS class for an ANSI style, or an empty string for unstyled text.
 pub fn class(ink: Ink) -> &'static str {
     match (ink.colour, ink.bold) {
         (None, false) => "",

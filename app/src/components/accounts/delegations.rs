@@ -1,4 +1,4 @@
-//! Who approves for whom while they are away.
+//! Delegations, which let one member approve for another who is away.
 
 use governance::ids::MemberId;
 use governance::wire::delegations::DelegationView;
@@ -21,11 +21,11 @@ const LABELS: [(&str, &str); 4] = [
     ("note", t!(delegation.note)),
 ];
 
-/// The reader's delegations, and a form for the next one.
+/// The current user's delegations, with a form to add one.
 #[component]
 pub fn DelegationCard(
     own: OwnDelegations,
-    /// The reader.
+    /// The current user.
     me: MemberId,
 ) -> impl IntoView {
     let OwnDelegations { delegations, people, policies } = own;
@@ -73,13 +73,13 @@ pub fn DelegationCard(
     }
 }
 
-/// Delegations, each with a button that ends it.
+/// A table of delegations, each with a button to end it.
 #[component]
 pub fn DelegationTable(
     delegations: Vec<DelegationView>,
-    /// The reader.
+    /// The current user.
     me: MemberId,
-    /// The member on whose page it stands, if it is one.
+    /// The member's id, if the table is on a member's settings page.
     #[prop(into, optional)]
     member: String,
 ) -> impl IntoView {
@@ -116,7 +116,7 @@ pub fn DelegationTable(
     view! { <Table caption=t!(delegation.caption) columns>{rows}</Table> }
 }
 
-/// "Bo approves for you", "You approve for Ana".
+/// Describes a delegation from the current user's view: "Bo approves for you", "You approve for Ana".
 fn says(DelegationView { delegator, delegate, .. }: &DelegationView, me: MemberId) -> String {
     let (from, to) = (visible(&delegator.name).0, visible(&delegate.name).0);
     if delegator.id == me.0 {

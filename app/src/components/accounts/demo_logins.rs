@@ -1,4 +1,4 @@
-//! The logins of a demo, each one click away.
+//! One-click logins for the demo organization.
 
 use leptos::prelude::*;
 use words::view;
@@ -8,15 +8,14 @@ use crate::kit::{Button, Card, Cell, Column, Form, Row, Size, Table};
 use crate::server_functions::accounts::LogIn;
 use crate::session::DemoLogin;
 
-/// The people of the demo organization, with a button that logs in as each.
+/// Lists the demo users, each with a button to log in as that user.
 #[component]
 pub fn DemoLoginCard(
-    /// The logins.
     logins: Vec<DemoLogin>,
-    /// Where logging in leads.
+    /// The path to redirect to after login.
     next: String,
 ) -> impl IntoView {
-    // They share one.
+    // All demo users have the same password.
     let password = logins.first().map(|login| login.password.clone()).unwrap_or_default();
     let description = t!(login.demo_description, password);
     let rows: Vec<_> = logins

@@ -1,4 +1,4 @@
-//! The reader's email address, where the server sends email.
+//! The account page's card for the email address, shown if the server can send email.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -8,7 +8,7 @@ use crate::form::{self, Typed};
 use crate::kit::{Badge, Button, Card, ErrorSummary, Field, Form, FormRow, Glyph, TextInput, Tone};
 use crate::server_functions::accounts::{ChangeEmail, RequestVerification};
 
-/// Whether an email address is verified.
+/// A badge that shows whether an email address is verified.
 #[component]
 pub fn VerifiedBadge(verified: bool) -> impl IntoView {
     if verified {
@@ -18,15 +18,14 @@ pub fn VerifiedBadge(verified: bool) -> impl IntoView {
     }
 }
 
-/// Verifying the address, and another one.
+/// Forms to verify or change the current user's email address.
 #[component]
 pub fn EmailCard(
-    /// The address.
     email: String,
     verified: bool,
-    /// Whether the reader confirms a change with their password.
+    /// Whether the user has a password, which is then required to change the address.
     has_password: bool,
-    /// Whether the reader confirmed lately that it's them, which counts for who has no password.
+    /// Whether the user recently confirmed their identity. Users without a password must do that first.
     is_confirmed: bool,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<ChangeEmail>());

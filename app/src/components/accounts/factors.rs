@@ -1,4 +1,4 @@
-//! The reader's passkeys and authenticator apps.
+//! Components to manage the current user's second factors: passkeys and authenticator apps.
 
 use governance::Factor;
 use leptos::either::Either;
@@ -16,20 +16,18 @@ use crate::moment::Moment;
 use crate::server_functions::factors::{AddPasskey, Confirm, RemoveFactor, RenameFactor, RenewRecoveryCodes};
 use crate::session::Ways;
 
-/// Where they are on the account page.
 const HERE: &str = "/account#second-factor";
 
 const RENEW: &str = "new-recovery-codes";
 
-/// The list, and what changes it. Someone who didn't confirm lately who they are does that first.
+/// Lists the user's second factors, with forms to change them. Changes require a recent identity confirmation.
 #[component]
 pub fn FactorsCard(
     own: OwnFactors,
-    /// Whether the reader confirmed it lately.
+    /// Whether the user recently confirmed their identity.
     can_change: bool,
-    /// Whether browsers have passkeys at the public address.
+    /// Whether browsers support passkeys at the server's public URL.
     has_passkeys: bool,
-    /// Whether the reader has a password.
     has_password: bool,
     moment: Moment,
 ) -> impl IntoView {
@@ -69,9 +67,9 @@ pub fn FactorsCard(
     }
 }
 
-/// Why the last change was refused.
+/// Returns the second-factor form whose last submission was refused, or an empty form.
 fn refusal() -> Filled {
-    // What is wrong with a new passkey stands beside it.
+    // Field errors of a new passkey are shown in its own form, so only its general errors count here.
     let late = |form: &Filled| form.refused.as_ref().is_some_and(|refused| refused.errors.is_empty());
     let new = Some(form::of::<AddPasskey>()).filter(late);
     let forms = [form::of::<RemoveFactor>(), form::of::<RenameFactor>(), form::of::<RenewRecoveryCodes>()];
@@ -156,10 +154,10 @@ fn RecoveryCodes(left: u64, can_change: bool) -> impl IntoView {
     }
 }
 
-/// Adding a passkey or an authenticator app.
+/// Controls to add a passkey or an authenticator app.
 #[component]
 pub fn AddFactor(
-    /// Whether browsers have passkeys at the public address.
+    /// Whether browsers support passkeys at the server's public URL.
     has_passkeys: bool,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<AddPasskey>());
@@ -196,14 +194,14 @@ pub fn AddFactor(
     }
 }
 
-/// What comes before a change of second factors, for someone who logged in a while ago.
+/// Asks a user who logged in a while ago to confirm their identity before changing second factors.
 #[component]
 pub fn ConfirmFirst(
-    /// With which second factors they can.
+    /// The kinds of second factor that the user has.
     ways: Ways,
-    /// Whether they have a password. Without one and without a second factor, they log in again.
+    /// Whether the user has a password. A user with neither a password nor a second factor must log in again.
     has_password: bool,
-    /// Where it leads.
+    /// The path to redirect to after confirmation.
     next: String,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<Confirm>());

@@ -1,4 +1,4 @@
-//! The provider accounts with which the reader logs in.
+//! The single sign-on accounts that are linked to the current user.
 
 use leptos::either::EitherOf3;
 use leptos::prelude::*;
@@ -10,12 +10,12 @@ use crate::kit::{Card, Cell, Column, ErrorSummary, Row, Table};
 use crate::moment::Moment;
 use crate::server_functions::accounts::LogIn;
 
-/// Each provider, and the reader's account there.
+/// Lists each identity provider with the user's linked account, or a link to connect one.
 #[component]
 pub fn LinkedCard(
-    /// All providers of the server. Without any, there is no card.
+    /// One entry per configured provider. The card is hidden if the list is empty.
     linked: Vec<Linked>,
-    /// Whether the reader confirmed lately that it's them, which a new link needs.
+    /// Whether the user recently confirmed their identity, which linking an account requires.
     is_confirmed: bool,
     moment: Moment,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! What the pages of accounts are put together from.
+//! Components of the login and account pages.
 
 mod delegations;
 mod demo_logins;

@@ -1,4 +1,4 @@
-//! The choice about emails when someone logs in with a new browser.
+//! The setting for email alerts about logins from a new browser.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,10 +7,9 @@ use crate::form;
 use crate::kit::{Button, Card, Form};
 use crate::server_functions::accounts::MailNewLogins;
 
-/// On or off; each choice is a button.
+/// Buttons to turn the login alerts on or off.
 #[component]
 pub fn NewLoginsCard(
-    /// The choice that holds.
     wanted: bool,
 ) -> impl IntoView {
     let choices: Vec<_> = [(true, t!(account.new_logins_on)), (false, t!(account.new_logins_off))]

@@ -1,4 +1,4 @@
-//! A form that is sent with a passkey.
+//! Adds a passkey prompt to a form.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,17 +7,17 @@ use crate::form;
 use crate::kit::{Script, given};
 use crate::server_functions::factors::{PasskeyToCreate, PasskeyToUse};
 
-/// Asks the browser for a passkey before the form around it is sent. If the form has a field `code`, it asks only while that
-/// is empty.
+/// Prompts for a passkey before the enclosing form is submitted. If the form has a `code` field, it prompts only when
+/// that field is empty.
 #[component]
 pub fn PasskeyStep(
-    /// Makes a new one.
+    /// Whether to register a new passkey instead of using an existing one.
     #[prop(optional)]
     create: bool,
-    /// Only for the button with this value.
+    /// If set, prompts only when the form is submitted by the button with this value.
     #[prop(into, optional)]
     only: String,
-    /// Why the last one was refused.
+    /// The error from the previous attempt.
     #[prop(optional_no_strip)]
     error: Option<String>,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! Proving who one is with a second factor, or with a recovery code.
+//! Form fields to authenticate with a second factor or a recovery code.
 
 use leptos::prelude::*;
 
@@ -7,19 +7,17 @@ use crate::form::Typed;
 use crate::kit::{Field, TextInput};
 use crate::session::Ways;
 
-/// What the field `code` is called.
+/// Returns the label of the `code` field, which takes only a recovery code if the user has no authenticator app.
 pub fn code_label(ways: Ways) -> &'static str {
     if ways.code { t!(second_factor.code) } else { t!(second_factor.recovery_code) }
 }
 
-/// The part of a form that asks for a code, a recovery code or a passkey.
+/// Asks for a one-time code, a recovery code or a passkey.
 #[component]
 pub fn ProveFields(
-    /// Which second factors the reader has.
+    /// The kinds of second factor that the user has.
     ways: Ways,
-    /// The state of the form.
     form: Typed,
-    /// Whether typing begins here.
     #[prop(optional)]
     autofocus: bool,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! Logging in and joining with the accounts of providers.
+//! Links to log in or accept an invitation through an identity provider.
 
 use leptos::prelude::*;
 
@@ -6,14 +6,14 @@ use crate::form;
 use crate::kit::{LinkButton, Notice, Size};
 use crate::session::system;
 
-/// "Continue with Okta", for each provider that the server has. For somebody who just logged out, also the way to end their
-/// session at the provider.
+/// A "Continue with Okta" link for each configured provider. After a logout, also offers to end the session at the
+/// provider.
 #[component]
 pub fn ProviderLinks(
-    /// Where logging in leads.
+    /// The path to redirect to after login.
     #[prop(into, optional)]
     next: String,
-    /// The secret of the invitation that is accepted with it.
+    /// The secret of an invitation to accept during login.
     #[prop(into, optional)]
     invitation: String,
 ) -> impl IntoView {

@@ -1,17 +1,16 @@
-//! A QR code.
+//! Renders a QR code as SVG.
 
 use leptos::prelude::*;
 use qrcodegen::{QrCode as Code, QrCodeEcc};
 
-/// The margin that readers need, in squares.
+/// The quiet zone that scanners need around the code, in modules (squares).
 const MARGIN: i32 = 4;
 
-/// A text as a QR code. Nothing where it's too long for one.
+/// Encodes `text` as a QR code. Renders nothing if the text is too long.
 #[component]
 pub fn QrCode(
-    /// What it says.
     text: String,
-    /// What it is, for screen readers.
+    /// The label for screen readers.
     label: &'static str,
 ) -> impl IntoView {
     Code::encode_text(&text, QrCodeEcc::Medium).ok().map(|code| {

@@ -1,4 +1,4 @@
-//! Where the reader is logged in.
+//! The current user's login sessions.
 
 use governance::Timestamp;
 use leptos::either::Either;
@@ -10,26 +10,25 @@ use crate::kit::{Badge, Button, Card, Cell, Column, Form, Glyph, Row, Size, Tabl
 use crate::moment::Moment;
 use crate::server_functions::accounts::{EndOtherSessions, EndSession};
 
-/// One session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionLine {
-    /// What the session is kept under, to end it.
+    /// The key in the session store, used to end the session.
     pub key: String,
-    /// Whether it is the one that shows the page.
+    /// Whether this session requested the page.
     pub current: bool,
-    /// The browser in words: "Firefox on Linux".
+    /// A description of the browser, such as "Firefox on Linux".
     pub browser: String,
-    /// The network address that it was last used from, if that is known.
+    /// The last known IP address, or empty.
     pub address: String,
     pub began: Timestamp,
-    /// When it was last used, give or take ten minutes.
+    /// Accurate to about ten minutes.
     pub seen: Timestamp,
 }
 
-/// The reader's sessions, each with its end.
+/// Lists the user's sessions, each with a button to log out.
 #[component]
 pub fn SessionsCard(
-    /// The sessions, the newest first.
+    /// Newest first.
     sessions: Vec<SessionLine>,
     moment: Moment,
 ) -> impl IntoView {

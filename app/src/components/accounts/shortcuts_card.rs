@@ -1,4 +1,4 @@
-//! The choice about keyboard shortcuts.
+//! The setting for keyboard shortcuts.
 
 use leptos::prelude::*;
 use words::view;
@@ -6,10 +6,10 @@ use words::view;
 use crate::components::shell::Shortcuts;
 use crate::kit::{Button, Card, Form};
 
-/// On or off; each choice is a button.
+/// Buttons to turn keyboard shortcuts on or off.
 #[component]
 pub fn ShortcutsCard(
-    /// The choice that holds.
+    /// The current setting.
     shortcuts: Shortcuts,
 ) -> impl IntoView {
     let choices: Vec<_> = Shortcuts::ALL

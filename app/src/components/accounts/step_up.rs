@@ -1,4 +1,4 @@
-//! Confirming with a second factor what a form does.
+//! Step-up authentication: confirming a form submission with a second factor.
 
 use leptos::prelude::*;
 use words::view;
@@ -8,15 +8,14 @@ use crate::form::Filled;
 use crate::kit::{Field, Notice, TextInput, Tone};
 use crate::session::Ways;
 
-/// The part of a form that asks for a code or a passkey.
+/// Form fields that ask for a one-time code or a passkey.
 #[component]
 pub fn StepUp(
-    /// With which second factors the reader can confirm it.
+    /// The kinds of second factor that the user can confirm with.
     ways: Ways,
-    /// Only for the button with this value.
+    /// If set, prompts for a passkey only when the form is submitted by the button with this value.
     #[prop(into, optional)]
     only: String,
-    /// The state of the form.
     form: Filled,
 ) -> impl IntoView {
     if ways == Ways::default() {

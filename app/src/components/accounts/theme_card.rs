@@ -1,4 +1,4 @@
-//! The choice of colours.
+//! The setting for the colour theme.
 
 use leptos::prelude::*;
 use words::view;
@@ -6,10 +6,10 @@ use words::view;
 use crate::components::shell::Theme;
 use crate::kit::{Button, Card, Form};
 
-/// Light, dark, or as the system says; each choice is a button.
+/// Buttons to choose the light, dark or system theme.
 #[component]
 pub fn ThemeCard(
-    /// The choice that holds.
+    /// The current setting.
     theme: Theme,
 ) -> impl IntoView {
     let choices: Vec<_> = Theme::ALL

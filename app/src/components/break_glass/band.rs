@@ -1,25 +1,25 @@
-//! The hazard band.
+//! The striped banner that marks break-glass content.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Glyph, Icon, classes};
 
-/// What belongs to break-glass: a striped band, black on yellow in both themes, with icon and word.
+/// A striped banner with the break-glass icon and title. It's black on yellow in both themes.
 #[component]
 pub fn HazardBand(
-    /// The id of the heading; once a page.
+    /// The heading's id, which must be unique on the page.
     #[prop(into)]
     id: String,
-    /// What follows the word: whose session it is, time left. Links keep the band's colours.
+    /// The text after the title, such as the holder and the time left. Links use the banner's colours.
     says: AnyView,
-    /// Buttons and links at its end.
+    /// Buttons and links at the end of the banner.
     #[prop(optional)]
     actions: Option<AnyView>,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    /// What stands below the band, framed by it.
+    /// Content below the banner, inside its frame.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

@@ -1,4 +1,5 @@
-//! What every page says of sessions that run: a bar for the holder, a line for who is to watch.
+//! Banners on every page for active break-glass sessions: a bar for the holder, and a line for members who monitor
+//! them.
 
 use chrono::TimeDelta;
 use governance::Timestamp;
@@ -10,10 +11,10 @@ use crate::components::requests::visible::visible;
 use crate::kit::{Glyph, Icon, LinkButton, Size};
 use crate::moment::Moment;
 
-/// Time left, the session, and the way out of it.
+/// The holder's bar, with a countdown and links to view or end the session.
 #[component]
 pub fn SessionBar(
-    /// The reader's session.
+    /// The current user's active session.
     session: Mine,
     moment: Moment,
 ) -> impl IntoView {
@@ -34,17 +35,17 @@ pub fn SessionBar(
             </p>
             <div class="hazard-bar-acts">
                 <LinkButton href=format!("/break-glass/{}", session.id) size=Size::Small>{t!(break_glass.view_session)}</LinkButton>
-                // Its page asks whether that is meant.
+                // The session's page asks for confirmation.
                 <LinkButton href=format!("/break-glass/{}?end=ask", session.id) size=Size::Small icon=Glyph::X>{t!(break_glass.end_now)}</LinkButton>
             </div>
         </section>
     }
 }
 
-/// The sessions of others, for who is alerted of them or can end them.
+/// Lists other members' active sessions, for users who get alerts about them or can end them.
 #[component]
 pub fn SessionsLine(
-    /// What ends first at first; not empty.
+    /// Sorted by end time, earliest first. Must not be empty.
     sessions: Vec<Other>,
     moment: Moment,
 ) -> impl IntoView {
@@ -64,18 +65,18 @@ pub fn SessionsLine(
     }
 }
 
-/// The time of day, with the day where that is not today.
+/// Formats the local time of day, with the date unless it's today.
 fn clock(at: Timestamp, moment: Moment) -> String {
     let (at, today) = (moment.local(at), moment.local(moment.now).date_naive());
     at.format(if at.date_naive() == today { "%H:%M" } else { "%-d %b, %H:%M" }).to_string()
 }
 
-/// Whole seconds, rounded up: what is counted down to nothing is over.
+/// Rounds up to whole seconds, so the countdown doesn't reach zero before the session ends.
 fn seconds_left(left: TimeDelta) -> i64 {
     (left + TimeDelta::milliseconds(999)).num_seconds().max(0)
 }
 
-/// "1:02:03", "2:03": as `public/live.js` goes on writing it.
+/// Formats seconds as "1:02:03" or "2:03". Must match `public/live.js`, which continues the countdown.
 fn words(seconds: i64) -> String {
     let (hours, minutes, seconds) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
     if hours > 0 { format!("{hours}:{minutes:02}:{seconds:02}") } else { format!("{minutes}:{seconds:02}") }

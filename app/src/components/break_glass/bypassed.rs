@@ -1,4 +1,4 @@
-//! What a session bypassed.
+//! Lists the policies and freezes that a break-glass session bypassed.
 
 use governance::event::frozen;
 use governance::wire::break_glass::{BypassStep, BypassedView};
@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use crate::components::plain_text::one_line;
 use crate::components::requests::visible::visible;
 
-/// Each policy in its version and each freeze that a session bypassed for one request, as a list: at the
-/// opening, and what more at the claim.
+/// Lists the policy versions and freezes bypassed for one request when it was opened, plus any more that were bypassed
+/// when it was claimed.
 #[component]
 pub fn BypassedList(bypassed: Vec<BypassedView>) -> impl IntoView {
     let items = bypassed.into_iter().flat_map(|bypassed| {

@@ -1,4 +1,4 @@
-//! Ending a session before its time.
+//! The form to end a break-glass session early.
 
 use governance::wire::break_glass::SessionView;
 use governance::wire::requests::RequestView;
@@ -12,13 +12,13 @@ use crate::form;
 use crate::kit::{Button, Field, Form, TextArea, Variant};
 use crate::server_functions::break_glass::RevokeSession;
 
-/// The confirmation: what ends with the session, why, and the button.
+/// A confirmation form that lists the consequences and asks for a reason.
 #[component]
 pub fn EndForm(
     session: SessionView,
-    /// The requests that it bypassed and that nobody has claimed: their approvals lapse.
+    /// Unclaimed requests that the session bypassed. Their approvals expire when it ends.
     lapsing: Vec<RequestView>,
-    /// What leads away without ending it.
+    /// The button or link that cancels the form.
     keep: AnyView,
 ) -> impl IntoView {
     let form = form::of::<RevokeSession>();

@@ -1,4 +1,4 @@
-//! What a review asked for.
+//! Follow-up tasks from the review of a break-glass session.
 
 use governance::time::day_in_words;
 use governance::wire::break_glass::FollowUpView;
@@ -12,7 +12,7 @@ use crate::kit::{Badge, Button, Form, Glyph, Size, Tone};
 use crate::moment::Moment;
 use crate::server_functions::break_glass::FinishFollowUp;
 
-/// Each with its owner and its day; its owner, or who may review, reports it as done.
+/// Lists follow-ups with their owners and due dates. The owner or a reviewer can mark one as done.
 #[component]
 pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView {
     let item = move |follow_up: FollowUpView| {
@@ -50,7 +50,7 @@ pub fn FollowUps(follow_ups: Vec<FollowUpView>, moment: Moment) -> impl IntoView
     view! { <ul class="follow-ups">{follow_ups.into_iter().map(item).collect_view()}</ul> }
 }
 
-/// What a review asked for and is not done, in words, marked where it is overdue; `None` where there is nothing.
+/// Renders the number of open follow-ups, as a badge if any are overdue. Returns `None` if none are open.
 pub fn open_follow_ups(follow_ups: &[FollowUpView]) -> Option<AnyView> {
     let open = follow_ups.iter().filter(|asked| asked.done_at.is_none()).count();
     let overdue = follow_ups.iter().filter(|asked| asked.overdue).count();

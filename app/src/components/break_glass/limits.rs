@@ -10,7 +10,7 @@ use crate::server_functions::break_glass::SetLimits;
 
 const DESCRIPTION: &str = t!(break_glass_limits.description);
 
-/// The limits, for those who may not change them.
+/// A read-only view of the limits, for members who can't change them.
 #[component]
 pub fn LimitsCard(limits: LimitsBody) -> impl IntoView {
     let pause = if limits.pause_minutes == 0 {
@@ -41,7 +41,6 @@ pub fn LimitsCard(limits: LimitsBody) -> impl IntoView {
     }
 }
 
-/// The form that changes them.
 #[component]
 pub fn LimitsForm(limits: LimitsBody) -> impl IntoView {
     let form = Typed::new(form::of::<SetLimits>());

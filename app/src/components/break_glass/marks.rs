@@ -1,4 +1,4 @@
-//! Marks of break-glass.
+//! Badges and notices for break-glass sessions and bypassed requests.
 
 use governance::wire::break_glass::{BypassView, Debt, SessionState, SessionView};
 use leptos::prelude::*;
@@ -8,17 +8,17 @@ use super::BypassedList;
 use crate::kit::{Badge, Glyph, Notice, Tone};
 use crate::moment::Moment;
 
-/// That break-glass bypassed the policies of a request.
+/// Marks a request whose policies were bypassed by break-glass.
 #[component]
 pub fn BypassBadge(
-    /// Beside the title of a page.
+    /// Uses the size that fits next to a page title.
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
     view! { <Badge tone=Tone::Hazard icon=Glyph::Siren large>{t!(break_glass.title)}</Badge> }
 }
 
-/// What break-glass did to a request, above everything else on its page.
+/// The notice at the top of a bypassed request's page, which lists the bypassed policies and freezes.
 #[component]
 pub fn BypassNotice(bypass: BypassView, moment: Moment) -> impl IntoView {
     let lasts = match bypass.until {
@@ -37,14 +37,14 @@ pub fn BypassNotice(bypass: BypassView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// Where a session is in its life.
+/// Shows whether a session is active, has expired or was ended early.
 #[component]
 pub fn SessionBadge(
     state: SessionState,
-    /// Whether its own holder ended it.
+    /// Whether the holder ended the session.
     #[prop(optional)]
     by_holder: bool,
-    /// Beside the title of a page.
+    /// Uses the size that fits next to a page title.
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
@@ -57,18 +57,17 @@ pub fn SessionBadge(
     view! { <Badge tone icon=icon large>{word}</Badge> }
 }
 
-/// Whether a session was ended by its own holder, before its time.
 pub fn ended_by_holder(session: &SessionView) -> bool {
     session.revoked_by.as_ref().is_some_and(|by| by.id == session.holder.id)
 }
 
-/// How the review of a session stands, or what it found; nothing while it is active.
+/// Shows the status or verdict of a session's review. Renders nothing while the session is active.
 #[component]
 pub fn ReviewBadge(
     debt: Debt,
-    /// What the review found, once there is one.
+    /// The verdict, once the session has been reviewed.
     justified: Option<bool>,
-    /// Beside the title of a page.
+    /// Uses the size that fits next to a page title.
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {

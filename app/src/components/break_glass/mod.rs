@@ -1,4 +1,4 @@
-//! Break-glass, which nobody overlooks: black on hazard yellow, an icon and the word, wherever it appears.
+//! Break-glass components. To be hard to miss, they all use black on hazard yellow, an icon and the word "Break-glass".
 
 mod band;
 mod bar;

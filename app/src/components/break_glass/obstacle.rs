@@ -1,4 +1,4 @@
-//! Why a session cannot be started now.
+//! Explains why a break-glass session can't be started now.
 
 use governance::Refusal;
 use governance::ids::BreakGlassSessionId;
@@ -9,11 +9,11 @@ use words::view;
 use crate::kit::{Notice, Tone};
 use crate::moment::Moment;
 
-/// What stands in the way, as whole sentences with times in the zone of the page, and where to go on.
+/// A notice with the reason for the refusal and links to next steps. Times are in the page's time zone.
 #[component]
 pub fn Obstacle(
     refusal: Refusal,
-    /// The reader's own session, while one is active.
+    /// The current user's active session, if any.
     active: Option<BreakGlassSessionId>,
     moment: Moment,
 ) -> impl IntoView {

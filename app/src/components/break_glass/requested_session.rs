@@ -1,4 +1,4 @@
-//! The session that a request asks for.
+//! Shows approvers the break-glass session that a request would start.
 
 use chrono::TimeDelta;
 use governance::payload::Payload;
@@ -12,12 +12,10 @@ use crate::actions;
 use crate::components::requests::visible::visible;
 use crate::kit::{Card, Code, Fact, Facts};
 
-/// What would be bypassed, where, for how long and through which tokens, in words for those who approve it.
-/// Nothing for a request that asks for something else.
+/// Lists the requested session's actions, scope, duration and tokens. Renders nothing for other kinds of request.
 #[component]
 pub fn RequestedSession(
     request: RequestView,
-    /// What the request carries.
     payload: Option<Payload>,
 ) -> impl IntoView {
     let SessionPayload { actions, scope, minutes, tokens } = SessionPayload::read(request.action, &payload?)?;

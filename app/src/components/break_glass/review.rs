@@ -1,4 +1,4 @@
-//! The form by which an ended session is reviewed.
+//! The form to review an ended break-glass session.
 
 use governance::ids::BreakGlassSessionId;
 use leptos::prelude::*;
@@ -14,15 +14,14 @@ use crate::kit::{
 };
 use crate::server_functions::break_glass::ReviewSession;
 
-/// How many follow-ups the form has room for, and how many it shows at first.
 const ROWS: usize = 6;
 const SHOWN: usize = 1;
 
-/// What happened, justified or not, and what is to be done.
+/// Asks for a description of the incident, a verdict and follow-up tasks.
 #[component]
 pub fn ReviewForm(
     session: BreakGlassSessionId,
-    /// Those who can own a follow-up.
+    /// The members who can own a follow-up.
     owners: Vec<FollowUpOwner>,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<ReviewSession>());
@@ -70,7 +69,7 @@ pub fn ReviewForm(
     };
     let first = (0..SHOWN).map(&row).collect_view();
     let more = (SHOWN..ROWS).map(&row).collect_view();
-    // What was typed there is in view when the form comes back.
+    // Expand the extra rows if the user filled in any of them before the form was refused.
     let open = [&what, &owner, &due].into_iter().any(|column| column.iter().skip(SHOWN).any(|typed| !typed.is_empty()));
     view! {
         <Form action={form::action::<ReviewSession>()} id="review">

@@ -1,4 +1,4 @@
-//! One event.
+//! Renders one event as a timeline item.
 
 use chrono::SecondsFormat;
 use governance::event::{EventKind, has_comment};
@@ -15,14 +15,13 @@ use crate::components::requests::visible::visible;
 use crate::kit::{Badge, Code, CodeBlock, Disclosure, Fact, Facts, Glyph, TimelineItem, Tone};
 use crate::moment::Moment;
 
-/// An event on a timeline: on the page of its request, or with `audit` among all others, where it names
-/// what it is about, leads there and to what else happened there, and shows its whole detail.
+/// An event on a timeline. With `audit`, the item also links to its subject and related events, and shows all details.
 #[component]
 pub fn EventItem(
     event: EventView,
     moment: Moment,
     #[prop(optional)] audit: bool,
-    /// In the story of a session, which names the requests that it let through and shows whole times.
+    /// Whether the item is on a break-glass session's timeline, which links to requests and shows full timestamps.
     #[prop(optional)]
     story: bool,
 ) -> impl IntoView {
@@ -45,7 +44,7 @@ pub fn EventItem(
         (false, true) => moment.whole(event.at),
         (false, false) => moment.ago(event.at),
     };
-    // The page of a request shows its reason already.
+    // A request's page already shows the reason.
     let quoted = event.text.as_ref().filter(|_| audit || event.kind != Some(EventKind::RequestOpened));
     let quoted = quoted.map(|text| {
         let text = if event.kind.is_some_and(has_comment) {
@@ -70,7 +69,7 @@ pub fn EventItem(
     }
 }
 
-/// What an event is about, why it stands out, and its detail.
+/// Renders the audit log's extra line: an importance badge, the subject and the details.
 fn about(event: &EventView) -> impl IntoView + use<> {
     let subject = visible(&event.subject).0;
     let subject = match leads_to(event) {
@@ -86,8 +85,8 @@ fn about(event: &EventView) -> impl IntoView + use<> {
     }
 }
 
-/// Whether an event is set off from the others. All of a break-glass session are prominent: of these, only what was skipped,
-/// refused or is overdue.
+/// Returns whether to highlight an event. All events of a break-glass session are flagged as prominent, so of those
+/// only bypasses, refused claims, frequent use and overdue work are highlighted.
 fn stands_out(event: &EventView) -> bool {
     use EventKind as K;
     let loud =
@@ -95,7 +94,7 @@ fn stands_out(event: &EventView) -> bool {
     event.prominent && (event.session.is_none() || event.kind.is_none_or(|kind| loud.contains(&kind)))
 }
 
-/// Why an event stands out.
+/// Renders the badge that says why an event is highlighted.
 fn standing_out(event: &EventView) -> AnyView {
     let (tone, icon, word) = match event.kind {
         None => (Tone::Danger, Glyph::TriangleAlert, t!(audit.unreadable_badge)),
@@ -105,7 +104,7 @@ fn standing_out(event: &EventView) -> AnyView {
     view! { <Badge tone icon=icon>{word}</Badge> }.into_any()
 }
 
-/// The page of what an event is about. What was deleted has none.
+/// Returns the path of the event's subject. Deleted resources have none.
 fn leads_to(event: &EventView) -> Option<String> {
     if let Some(request) = &event.request {
         return Some(format!("/approvals/{}", request.id));
@@ -128,7 +127,7 @@ fn is_about_action(event: &EventView) -> bool {
     event.kind.is_some_and(|kind| kind.key().starts_with("action."))
 }
 
-/// The parts of the log to which an event belongs.
+/// Returns labels and links for the audit log, filtered by the event's session, request or resource.
 fn others(event: &EventView) -> Vec<(&'static str, String)> {
     let session =
         event.session.as_ref().map(|session| (t!(audit.same_session), format!("/audit?session={}", session.id)));
@@ -146,7 +145,7 @@ fn others(event: &EventView) -> Vec<(&'static str, String)> {
     session.into_iter().chain(request).chain(resource).collect()
 }
 
-/// What else happened there, and what an auditor compares with an export: its id, its hash and all that is kept of it.
+/// Renders links to related events, and the data that an auditor compares with an export: id, hash and stored JSON.
 fn detail(event: &EventView) -> impl IntoView + use<> {
     let same = others(event).into_iter().map(|(words, href)| view! { <a class="event-more" href=href>{words}</a> });
     let same: Vec<_> = same.collect();

@@ -5,10 +5,10 @@ use governance::wire::events::EventView;
 
 use crate::kit::{Glyph, Tone};
 
-/// How an event is marked. The colour of break-glass is for what was skipped.
+/// Returns an event's icon and colour. Only bypasses get the hazard colour.
 pub fn mark(event: &EventView) -> (Glyph, Tone) {
     use EventKind as K;
-    // What cannot be read looks like what is wrong.
+    // Show an unreadable event as an error.
     let Some(kind) = event.kind else { return (Glyph::TriangleAlert, Tone::Danger) };
     match kind {
         K::RequestOpened => (Glyph::Plus, Tone::Neutral),

@@ -1,4 +1,4 @@
-//! What happened, as the timeline of a request and the audit show it.
+//! Renders events for request timelines and the audit log.
 
 mod item;
 mod mark;

@@ -1,15 +1,14 @@
-//! A bar beside a figure.
+//! A horizontal bar that shows the median and 90th percentile of a wait time.
 
 use governance::wire::insights::LengthView;
 use leptos::prelude::*;
 use words::view;
 
-/// Two lengths on one line: half of all requests within the dark part, 90% within the whole. The words stand beside it.
+/// Draws the median as a dark bar over the 90th percentile. The bar has no text of its own.
 #[component]
 pub fn Bar(
-    /// What is drawn.
     length: LengthView,
-    /// What would fill the line.
+    /// The duration that fills the full width.
     most: u64,
 ) -> impl IntoView {
     view! {
@@ -20,7 +19,7 @@ pub fn Bar(
     }
 }
 
-/// What the two colours mean.
+/// Explains the colours of the median and the 90th percentile.
 #[component]
 pub fn Legend() -> impl IntoView {
     let line = |class: &'static str, words: &'static str| {
@@ -36,7 +35,7 @@ pub fn Legend() -> impl IntoView {
     view! { <p class="legend">{line("bar-median", t!(insights.legend_median))} {line("bar-p90", t!(insights.legend_p90))}</p> }
 }
 
-/// How much of a hundred a figure fills; what is there can be seen.
+/// Returns `value` as a percentage of `max_value`. A non-zero value gives at least 1, so it stays visible.
 pub(super) fn share(figure: u64, most: u64) -> String {
     let share = figure.saturating_mul(100) / most.max(1);
     share.clamp(u64::from(figure > 0), 100).to_string()

@@ -1,4 +1,4 @@
-//! Columns, one for each step of a period.
+//! A column chart of wait times, with one column per day or week.
 
 use governance::wire::insights::LengthView;
 use leptos::prelude::*;
@@ -7,28 +7,25 @@ use words::view;
 use super::bar::share;
 use super::length::short;
 
-/// From how many columns on a phone has no room for every date.
+/// With this many columns or more, a phone has no room for every date label.
 const MANY: usize = 8;
 
-/// One column.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Its date, as short as can be.
+    /// The short date label on the axis.
     pub date: String,
-    /// All that it stands for, beginning with the date.
+    /// The text for tooltips and screen readers, starting with the date.
     pub says: String,
-    /// Where its requests are.
+    /// The link to the column's requests.
     pub href: String,
-    /// What is drawn; nothing where there was nothing.
+    /// The wait times, or `None` if the period has no data.
     pub length: Option<LengthView>,
 }
 
-/// Columns below a title. Each leads to its requests, and says in words what it shows.
+/// A titled column chart. Each column links to its requests and has a text description.
 #[component]
 pub fn Chart(
-    /// What is drawn.
     title: &'static str,
-    /// The columns.
     steps: Vec<Step>,
 ) -> impl IntoView {
     let slowest = steps.iter().filter_map(|step| step.length).map(|length| length.p90_seconds).max();
@@ -38,7 +35,7 @@ pub fn Chart(
         let title = step.says.clone();
         let column = step.length.map(|length| {
             let part = |class: &'static str, seconds: u64| {
-                // SVG counts from the top, and columns grow from the bottom.
+                // Flip the y axis, which points down in SVG, so that columns grow from the bottom.
                 let height = share(seconds, most);
                 view! { <rect class=class x="1" width="8" height=height transform="matrix(1 0 0 -1 0 100)"></rect> }
             };

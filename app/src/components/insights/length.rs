@@ -1,4 +1,4 @@
-//! Lengths of time where there is little room.
+//! Compact formatting of durations.
 
 use governance::insights::Age;
 
@@ -6,12 +6,12 @@ const MINUTE: u64 = 60;
 const HOUR: u64 = 60 * MINUTE;
 const DAY: u64 = 24 * HOUR;
 
-/// The units, in seconds.
+/// Time units in seconds, largest first.
 const UNITS: [u64; 4] = [DAY, HOUR, MINUTE, 1];
 
-/// A length of time with its two largest units: "2 d 4 h", "35 min". Below a minute, seconds.
+/// Formats a duration with its two largest units: "2 d 4 h", "35 min". Shows seconds only below a minute.
 pub fn short(seconds: u64) -> String {
-    // Half an hour more or less says nothing of days.
+    // Round to the nearest minute, or to the nearest hour for a day or more.
     let seconds = match seconds {
         0..60 => seconds,
         60..86_400 => (seconds + 30) / 60 * 60,
@@ -36,7 +36,7 @@ fn in_unit(count: u64, unit: u64) -> String {
     }
 }
 
-/// A range of ages: "1 h to 4 h".
+/// Formats an age bucket, such as "1 h to 4 h".
 pub fn age_range(age: Age) -> String {
     match (age.min_seconds(), age.max_seconds()) {
         (0, Some(until)) => t!(insights.age_under, length = short(until)),

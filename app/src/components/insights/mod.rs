@@ -1,4 +1,4 @@
-//! Figures as drawings and as tables.
+//! Charts and tables for the insights page.
 
 mod bar;
 mod chart;

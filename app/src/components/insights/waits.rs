@@ -1,4 +1,4 @@
-//! Waits as tables.
+//! Tables of wait times.
 
 use governance::wire::insights::{GroupView, LengthView, WaitsView};
 use leptos::prelude::*;
@@ -9,10 +9,10 @@ use super::length::short;
 use crate::components::requests::visible::visible;
 use crate::kit::{Cell, Column, Row, Table};
 
-/// The table behind the charts: a row for each day or week, as its name, its address and its waits.
+/// The charts' data as a table, with one row per day or week.
 #[component]
 pub fn StepTable(
-    /// The rows.
+    /// The label, link and wait times of each period.
     steps: Vec<(String, String, WaitsView)>,
 ) -> impl IntoView {
     let rows = steps.into_iter().map(|(name, href, waits)| {
@@ -34,12 +34,12 @@ pub fn StepTable(
     view! { <div class="waits"><Table caption=t!(insights.table_caption) columns>{rows}</Table></div> }
 }
 
-/// The waits of policies, teams or projects, each with a bar, the one with the most requests first.
+/// Wait times per policy, team or project, each with a bar. Groups with the most requests come first.
 #[component]
 pub fn GroupTable(
-    /// What they are, such as "Policy".
+    /// The heading of the first column, such as "Policy".
     name: &'static str,
-    /// The rows, each with the address of its requests.
+    /// Each group, with the link to its requests.
     groups: Vec<(String, GroupView)>,
 ) -> impl IntoView {
     let slowest = groups.iter().filter_map(|(_, group)| group.waits.decision).map(|length| length.p90_seconds).max();
@@ -67,7 +67,8 @@ pub fn GroupTable(
     view! { <div class="waits waits-groups"><Table caption columns>{rows}</Table></div> }
 }
 
-/// How many, and the medians of both waits with what 90% of the decisions took at most.
+/// Renders the cells for decided requests, median time to first review, and median and 90th percentile time to
+/// decision.
 fn figures(waits: &WaitsView) -> AnyView {
     let waits = *waits;
     let told = |length: Option<LengthView>, which: fn(LengthView) -> u64| {

@@ -1,8 +1,8 @@
-//! Web addresses within a text.
+//! Finds URLs in text.
 
 use std::ops::Range;
 
-/// Where they stand, in order. A full stop or a bracket behind one ends the sentence, not the address.
+/// Returns the byte ranges of HTTP and HTTPS URLs, in order. Trailing punctuation and brackets are excluded.
 pub(in crate::components) fn addresses(text: &str) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     let mut from = 0;

@@ -1,9 +1,9 @@
-//! Comments by people: a safe part of Markdown. Reasons and results are [plain text](super::plain_text).
+//! Renders comments with a safe subset of Markdown. Reasons and results are [plain text](super::plain_text).
 //!
-//! Paragraphs, line breaks, bold, italics, code, lists, quotes and links to the web or an email address; nothing
-//! else. A heading is a bold line, an image a link to it, HTML is text. Views are made of events, never of HTML
-//! that somebody wrote. Characters that would be invisible are shown as their code, and a link whose words do not
-//! show where it leads says so behind them.
+//! Supports only paragraphs, line breaks, bold, italics, code, lists, quotes, and web or email links. Headings become
+//! bold lines, images become links, and HTML is shown as text. Views are built from parser events, never from
+//! user-written HTML. Invisible characters are shown as their code points. If a link's text hides its destination, the
+//! destination is appended.
 
 mod links;
 mod read;
@@ -13,5 +13,5 @@ pub(in crate::components) use links::addresses;
 pub use read::plain;
 pub use view::Markdown;
 
-/// What is understood, for the hints of fields.
+/// The field hint that lists the supported syntax.
 pub const HINT: &str = t!(text.markdown_hint);

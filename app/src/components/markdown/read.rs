@@ -1,42 +1,40 @@
-//! Markdown as a tree, of no more than a few levels.
+//! Parses Markdown into a tree of limited depth.
 
 use pulldown_cmark::{CowStr, Event, LinkType, Options, Parser, Tag};
 
 use super::links::addresses;
 use crate::components::requests::visible::visible;
 
-/// How deep lists, quotes and emphasis stand within each other; what is deeper stands as deep as this.
+/// Lists, quotes and emphasis that are nested deeper are flattened to this depth.
 const DEPTH_MOST: usize = 8;
 
-/// How many blocks of HTML that stand within each other are read as Markdown; what is within more stays raw text.
+/// Limits the passes that escape nested HTML blocks. Content that is nested deeper stays raw text.
 const HTML_MOST: usize = 8;
 
-/// What a node is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Kind {
     Text(String),
     Code(String),
     Break,
-    /// Only its children.
+    /// A node that renders only its children.
     Plain,
     Paragraph,
-    /// A line of its own.
+    /// Rendered as a bold line.
     Heading,
     Strong,
     Emphasis,
     Quote,
-    /// A list, with the first number of its items where it has numbers.
+    /// A list, with the start number if it's ordered.
     List(Option<u64>),
     Item,
     CodeBlock,
     Rule,
-    /// Leads to a safe address.
+    /// A link to a safe URL.
     Link(String),
-    /// Would lead to an address that is not: said behind its words.
+    /// A link to an unsafe URL, which is shown as text after the link's label.
     NoLink(String),
 }
 
-/// A part of a text, with what it holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {
     pub kind: Kind,
@@ -49,10 +47,9 @@ impl Node {
     }
 }
 
-/// The parts of a text.
 pub fn read(text: &str) -> Vec<Node> {
     let text = without_html_blocks(visible(text).0);
-    // Once more behind the parser, which writes characters for their entities.
+    // Reveal invisible characters again after parsing, because the parser decodes HTML entities.
     let seen = |text: CowStr<'_>| visible(&text).0;
     let mut open = vec![Node::leaf(Kind::Plain)];
     for event in Parser::new_ext(&text, Options::empty()) {
@@ -61,7 +58,7 @@ pub fn read(text: &str) -> Vec<Node> {
                 let kind = kind(&tag);
                 let line = matches!(kind, Kind::Paragraph | Kind::Heading);
                 open.push(Node::leaf(if line { kind } else { Kind::Plain }));
-                // Where a link leads is not lost.
+                // Keep the link's destination as text.
                 if let Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. } = tag {
                     add(&mut open, Kind::Text(format!("({}) ", seen(dest_url))));
                 }
@@ -72,7 +69,7 @@ pub fn read(text: &str) -> Vec<Node> {
             Event::SoftBreak | Event::HardBreak => add(&mut open, Kind::Break),
             Event::Rule => add(&mut open, Kind::Rule),
             Event::Text(text) | Event::Html(text) | Event::InlineHtml(text) => words(&mut open, &seen(text)),
-            // Belong to extensions that are off.
+            // These events come from extensions that are disabled.
             Event::InlineMath(text) | Event::DisplayMath(text) | Event::FootnoteReference(text) => {
                 words(&mut open, &seen(text))
             }
@@ -85,8 +82,8 @@ pub fn read(text: &str) -> Vec<Node> {
     open.pop().map(|root| root.children).unwrap_or_default()
 }
 
-/// A text whose tags are words of a paragraph wherever they stand: a tag at the start of a line would otherwise make
-/// all that follows a block which is not Markdown.
+/// Escapes tags that start an HTML block. Otherwise the parser would treat the following lines as HTML instead of
+/// Markdown.
 fn without_html_blocks(mut text: String) -> String {
     for _ in 0..HTML_MOST {
         let blocks = Parser::new_ext(&text, Options::empty()).into_offset_iter();
@@ -150,7 +147,7 @@ fn link(address: String) -> Kind {
     }
 }
 
-/// Text, in which web addresses are links.
+/// Appends text and turns its URLs into links, except inside code blocks and links.
 fn words(open: &mut [Node], text: &str) {
     let code = open.iter().any(|node| matches!(node.kind, Kind::CodeBlock | Kind::Link(_) | Kind::NoLink(_)));
     if code {
@@ -173,7 +170,7 @@ fn words(open: &mut [Node], text: &str) {
     }
 }
 
-/// The words alone, on one line, for lists.
+/// Strips the Markdown syntax and joins the text into one line, for use in lists.
 pub fn plain(text: &str) -> String {
     let mut words = String::new();
     tell(&read(text), &mut words);

@@ -1,13 +1,13 @@
-//! The tree as HTML.
+//! Renders the Markdown tree as HTML.
 
 use leptos::prelude::*;
 
 use super::read::{Kind, Node, read};
 
-/// What somebody wrote.
+/// Renders user-written Markdown.
 #[component]
 pub fn Markdown(
-    /// As it was written.
+    /// The Markdown source.
     #[prop(into)]
     text: String,
 ) -> impl IntoView {
@@ -56,7 +56,7 @@ fn words(nodes: &[Node]) -> String {
     nodes.iter().map(of).collect()
 }
 
-/// Where a link leads, where its words do not say so: its host, or the email address.
+/// Returns the link's host or email address, unless the link text already shows the destination.
 fn leads(address: &str, words: &str) -> Option<String> {
     let rest = address
         .split_once("://")

@@ -1,4 +1,4 @@
-//! One alert.
+//! Renders one alert as a list item.
 
 use governance::event::{EventKind, has_comment};
 use governance::wire::notifications::AlertView;
@@ -13,12 +13,13 @@ use crate::kit::{Button, Form, Glyph, Size, Variant};
 use crate::moment::Moment;
 use crate::server_functions::notifications::MarkAlertsRead;
 
-/// A line that leads to the session, the request, or the audit log that it is about.
+/// An alert that links to its session or request, to the user's account or to the audit log.
 #[component]
 pub fn AlertLine(
     alert: AlertView,
     moment: Moment,
-    /// The page that it stands on, to which marking it as read leads back; in the bell there is no room for that.
+    /// The page to return to after marking the alert as read. Empty in the bell menu, which has no room for that
+    /// button.
     #[prop(into, optional)]
     page: String,
 ) -> impl IntoView {
@@ -28,7 +29,7 @@ pub fn AlertLine(
     let href = match (&event.session, &event.request) {
         (Some(session), _) => format!("/break-glass/{}", session.id),
         (None, Some(request)) => format!("/approvals/{}", request.id),
-        // These are about the reader's own account. They need not be an auditor.
+        // These alerts concern the user's own account, and the user might not have access to the audit log.
         (None, None) if of_delegation => "/account#delegation".to_owned(),
         (None, None) => match event.kind {
             Some(EventKind::PasswordLinkCreated | EventKind::LoginLinkCreated | EventKind::ProviderUnlinked) => {

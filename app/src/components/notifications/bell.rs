@@ -1,4 +1,4 @@
-//! The bell in the bar.
+//! The notification bell in the top bar.
 
 use governance::wire::notifications::{AlertView, NotificationView};
 use leptos::prelude::*;
@@ -9,16 +9,16 @@ use super::{AlertLine, NotificationLine};
 use crate::kit::{Count, Glyph, Icon, Menu, MenuItem};
 use crate::moment::Moment;
 
-/// How many notifications are unread, and the newest ones in a menu. One element, `#bell`, so that it can
-/// be put in place of an older one as a whole.
+/// Shows the unread count and a menu of the latest notifications. Renders a single `#bell` element, so that live
+/// updates can replace it as a whole.
 #[component]
 pub fn Bell(
-    /// How many are unread, alerts among them.
+    /// The number of unread notifications and alerts.
     unread: u64,
     /// The newest unread alerts.
     #[prop(optional)]
     alerting: Vec<AlertView>,
-    /// The newest ones, read or not.
+    /// The newest notifications, read or unread.
     latest: Vec<NotificationView>,
     moment: Moment,
 ) -> impl IntoView {

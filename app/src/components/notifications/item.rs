@@ -1,4 +1,4 @@
-//! What a line of notifications and one of alerts have in common.
+//! The list item shared by notifications and alerts.
 
 use governance::Timestamp;
 use leptos::prelude::*;
@@ -8,26 +8,25 @@ use crate::components::requests::visible::visible;
 use crate::kit::{Glyph, Icon};
 use crate::moment::Moment;
 
-/// A line that leads to what it is about. An unread one is bold and has a dot, and screen readers say it.
+/// A list item that links to its subject. Unread items are bold, have a dot and are labelled for screen readers.
 #[component]
 pub(super) fn Item(
     icon: Glyph,
-    /// Where it leads.
     href: String,
     sentence: String,
-    /// What it is about, in a few short parts.
+    /// A few short labels that identify the subject.
     about: AnyView,
-    /// What somebody wrote, on one line.
+    /// A comment or reason, on one line.
     text: Option<String>,
     at: Timestamp,
     moment: Moment,
     unread: bool,
-    /// Whether an unread one has the hazard look.
+    /// Whether to use the break-glass colours while the item is unread.
     #[prop(optional)]
     hazard: bool,
-    /// Whether it stands on a page of its own kind; in the bell there is less room.
+    /// Whether the item is on the notifications or alerts page, rather than in the compact bell menu.
     whole: bool,
-    /// How to mark it as read: shown with an unread one on its page.
+    /// The "mark as read" form, shown only for unread items on a full page.
     read: AnyView,
 ) -> impl IntoView {
     let class = match (unread, hazard) {

@@ -1,4 +1,4 @@
-//! One notification.
+//! Renders one notification as a list item.
 
 use governance::StateName;
 use governance::event::NotificationKind;
@@ -16,13 +16,13 @@ use crate::kit::{Button, Form, Glyph, Size, Variant};
 use crate::moment::Moment;
 use crate::server_functions::notifications::MarkNotificationsRead;
 
-/// A line that leads to the request, which marks it as read.
+/// A notification that links to its request. Opening the request marks the notification as read.
 #[component]
 pub fn NotificationLine(
     notification: NotificationView,
     moment: Moment,
-    /// The page that it stands on, to which marking it as read leads back; in the bell there is no room
-    /// for that, nor for the request's state.
+    /// The page to return to after marking the notification as read. Empty in the bell menu, which has no room for that
+    /// button or for the request's state.
     #[prop(into, optional)]
     page: String,
 ) -> impl IntoView {
@@ -33,7 +33,7 @@ pub fn NotificationLine(
     let label = t!(notifications.mark_read, sentence, title);
     let result = kind == NotificationKind::Decided && matches!(request.state, StateName::Succeeded | StateName::Failed);
     let text = text.map(|text| if result { one_line(&text) } else { markdown::plain(&text) });
-    // That it is pending is no news.
+    // Pending is the expected state, so it gets no badge.
     let news = whole && request.state != StateName::Pending;
     let about = view! {
         <span>{title}</span>

@@ -1,4 +1,4 @@
-//! What members are told, in the bar and on its page.
+//! Notifications and alerts, in the bell menu and on their own pages.
 
 mod alert;
 mod bell;

@@ -1,4 +1,4 @@
-//! What the reader wants to be told.
+//! The current user's notification preferences.
 
 use governance::event::NotificationKind;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
@@ -14,15 +14,14 @@ use crate::server_functions::notifications::SetNotificationPreferences;
 
 const ZONES: &str = "quiet-zones";
 
-/// The kinds of notifications, to be chosen from; where mail goes out, each of them with whether it is mailed, too, and
-/// when nothing is.
+/// A form to choose the kinds of notification. If the server sends email, it also offers email per kind and quiet
+/// hours.
 #[component]
 pub fn PreferencesCard(
-    /// What the reader wants now.
     wanted: NotificationPreferences,
-    /// Whether mail goes out at all.
+    /// Whether the server is configured to send email.
     mail: bool,
-    /// The time zone of the organization.
+    /// The organization's time zone.
     zone: String,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<SetNotificationPreferences>());
@@ -60,20 +59,19 @@ pub fn PreferencesCard(
     }
 }
 
-/// The form's fields, as the reader knows them.
 const LABELS: [(&str, &str); 3] = [
     ("quietFrom", t!(notifications.quiet_from)),
     ("quietTo", t!(notifications.quiet_to)),
     ("quietZone", t!(notifications.quiet_zone)),
 ];
 
-/// When no email is wanted. They tell the form's reader, too, that mail goes out at all.
+/// Fields for the hours in which no email is sent. A hidden field tells the form handler that email options were shown.
 #[component]
 fn QuietFields(
     form: Typed,
-    /// The hours that are stored.
+    /// The stored quiet hours.
     quiet: Option<QuietHoursBody>,
-    /// The time zone of the organization.
+    /// The organization's time zone, used as the default.
     zone: String,
 ) -> impl IntoView {
     let hour = |hour: Option<u8>| hour.map(|hour| hour.to_string()).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Rows of a difference as what is drawn.
+//! Converts diff rows into highlighted cells.
 
 use std::ops::Range;
 
@@ -12,12 +12,14 @@ use super::syntax::tokens;
 
 type Ranges = Vec<Range<usize>>;
 
-/// Draws rows, and remembers what differs on the last one: a long one is drawn in many pieces.
+/// Renders diff rows. Caches the changed ranges of the last row, because a long row is rendered in many pieces.
 pub struct Drawer<'a> {
     reading: &'a Reading,
+    /// The side and number of the line that the URL points to.
     wanted: Option<(char, usize)>,
-    /// Of the old text and the new one.
+    /// The secrets to mask in the old and the new text.
     secrets: [Ranges; 2],
+    /// The index of the last changed row, and the ranges that differ in its old and new line.
     marked: Option<(usize, (Ranges, Ranges))>,
 }
 
@@ -26,7 +28,7 @@ impl<'a> Drawer<'a> {
         Self { reading, wanted, secrets, marked: None }
     }
 
-    /// A piece of a row.
+    /// Renders piece `index` of a row.
     pub fn draw(&mut self, rows: &Rows<'_>, row: usize, index: usize) -> Drawn {
         match rows.row(row) {
             Row::Same(one, other) => {
@@ -34,7 +36,7 @@ impl<'a> Drawer<'a> {
             }
             Row::Note(side) => Drawn::Note(Cell { number: None, ..self.cell(&ended(side), index, &[]) }),
             Row::Changed(Some(one), Some(other)) => {
-                // A patch has its line ends in its lines. How both end is no difference.
+                // Lines of a patch include their line endings. Ignore a carriage return that both lines have.
                 let same_end = one.text.ends_with('\r') && other.text.ends_with('\r');
                 let (one, other) = if same_end { (ended(one), ended(other)) } else { (one, other) };
                 if self.marked.as_ref().is_none_or(|(marked, _)| *marked != row) {
@@ -50,7 +52,7 @@ impl<'a> Drawer<'a> {
         }
     }
 
-    /// Nothing where the line has no such piece.
+    /// Returns `None` if the line is too short to have this piece.
     fn some(&self, side: &Side<'_>, index: usize, marks: &[Range<usize>]) -> Option<Cell> {
         (index < pieces(side.text.len())).then(|| self.cell(side, index, marks))
     }
@@ -72,7 +74,7 @@ impl<'a> Drawer<'a> {
         }
     }
 
-    /// Unchanged rows that are left out.
+    /// Renders a placeholder for omitted unchanged rows, with a link that shows them.
     pub fn gap(&self, rows: &Rows<'_>, first: usize, count: usize) -> Drawn {
         let anchor = rows.row(first).sides().last().map(|side| side.anchor);
         let line = anchor.map(|(of, line)| Place { of, line });
@@ -82,7 +84,6 @@ impl<'a> Drawer<'a> {
     }
 }
 
-/// A line without what only ends it.
 fn ended(side: Side<'_>) -> Side<'_> {
     Side { text: side.text.strip_suffix('\r').unwrap_or(side.text), ..side }
 }

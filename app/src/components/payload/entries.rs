@@ -1,26 +1,26 @@
-//! Which rows of a difference are shown: what changes, and some lines around it.
+//! Selects the diff rows to show: the changes and a few lines of context.
 
 use governance::difference::Rows;
 
-/// How many unchanged lines stand around a change.
+/// The number of unchanged lines shown before and after a change.
 const AROUND: usize = 3;
-/// The longest run of unchanged lines that is folded where it stands; a longer one is left out, with a link.
+/// Longer runs of unchanged lines are omitted and replaced by a link, instead of being folded.
 const FOLDED_MOST: usize = 100;
 
-/// What is shown of the rows, in order.
+/// An item in the displayed diff. Rows are identified by their index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Entry {
     Row(usize),
-    /// A row within a run that is folded.
+    /// A row in a folded run of unchanged lines.
     Folded(usize),
-    /// So many unchanged rows that are left out, and the first of them.
+    /// A run of `count` unchanged rows that is omitted, starting at row `first`.
     Gap {
         first: usize,
         count: usize,
     },
 }
 
-/// The rows with unchanged runs folded or left out, except around changes; or `all` of them.
+/// Folds or omits the unchanged rows that aren't near a change. With `show_all`, returns every row.
 pub fn entries(rows: &Rows<'_>, all: bool) -> Vec<Entry> {
     if all {
         return (0..rows.count()).map(Entry::Row).collect();
@@ -34,7 +34,7 @@ pub fn entries(rows: &Rows<'_>, all: bool) -> Vec<Entry> {
             let first = if at == 0 { 0 } else { at + AROUND };
             let last = if end == rows.count() { end } else { end.saturating_sub(AROUND) };
             let count = last.saturating_sub(first);
-            // A fold of one line would take a line itself.
+            // Folding a single line saves no space.
             let (first, last) = if count > 1 { (first, last) } else { (end, end) };
             entries.extend((at..first).map(Entry::Row));
             if last - first > FOLDED_MOST {

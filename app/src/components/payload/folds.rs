@@ -1,7 +1,7 @@
-//! What folds under what: lines under the line before that is indented less.
+//! Finds foldable ranges by indentation: a line folds under the nearest previous line that is indented less.
 
-/// How deep each line stands. A line without text stands as deep as the next one with it; in YAML, items
-/// stand under the key that may be indented as much as they are.
+/// Returns the nesting depth of each line. A blank line gets the depth of the next non-blank line. With `yaml_items`,
+/// list items nest under their key even if both have the same indentation.
 pub fn depths<'a>(lines: impl DoubleEndedIterator<Item = &'a str>, items: bool) -> Vec<usize> {
     let mut next = 0;
     let mut depths: Vec<usize> = lines
@@ -19,7 +19,7 @@ pub fn depths<'a>(lines: impl DoubleEndedIterator<Item = &'a str>, items: bool) 
     depths
 }
 
-/// For each line, the first one after it that does not fold under it.
+/// Returns, for each line, the index of the first later line that doesn't fold under it.
 pub fn ends(depths: &[usize]) -> Vec<usize> {
     let mut ends = vec![depths.len(); depths.len()];
     let mut open: Vec<usize> = Vec::new();
@@ -36,7 +36,7 @@ pub fn ends(depths: &[usize]) -> Vec<usize> {
 mod tests {
     use super::*;
 
-    /// Each line that something folds under, with the last line of that.
+    /// Returns the first and last line of each fold.
     fn folds(text: &str, items: bool) -> Vec<(&str, &str)> {
         let lines: Vec<&str> = text.lines().collect();
         let ends = ends(&depths(lines.iter().copied(), items));

@@ -1,17 +1,17 @@
-//! What will change if a request is approved, as people read it: coloured, folded, compared, a part at a time.
+//! The payload viewer, with syntax highlighting, folding, diffs and pagination.
 //!
-//! [`Shown::of`] works out what the reader sees of a payload of any size, as plain values, bounded in size; it
-//! may take some hundred milliseconds, so it runs where it holds up nobody. The components of `view` turn these
-//! into HTML. What is read, and how, stands in the address ([`Reading`]): everything works without script.
+//! [`RenderedPayload::new`] turns a payload of any size into plain values of bounded size. That can take a few hundred
+//! milliseconds, so it runs off the async executor. The components in `view` turn the values into HTML. All viewer
+//! options are in the URL ([`ViewerOptions`]), so the viewer needs no JavaScript.
 //!
 //! | step | module |
 //! |---|---|
-//! | JSON on lines, what differs, and what is secret | [`governance::difference`] |
-//! | which unchanged rows are folded | `entries` |
-//! | the part that is read: so many rows, so many bytes, long lines in pieces | `parts` |
-//! | colours, changed words, characters that would be invisible, secrets as dots | `syntax`, `segments`, `drawer` |
-//! | what folds under what | `folds` |
-//! | how many read large ones at once | `turns` |
+//! | format JSON, compute the diff and find secrets | [`governance::difference`] |
+//! | fold or omit unchanged rows | `entries` |
+//! | split into parts of limited rows and bytes, and split long lines | `parts` |
+//! | highlight syntax and changes, reveal invisible characters, mask secrets | `syntax`, `segments`, `row_renderer` |
+//! | find the foldable ranges | `folds` |
+//! | limit concurrent rendering of large payloads | `concurrency` |
 
 mod drawer;
 mod entries;

@@ -1,28 +1,26 @@
-//! A part at a time: so many rows and so many bytes, whatever the payload.
+//! Paginates a payload into parts with a limited number of rows and bytes.
 
 use std::ops::Range;
 
 use governance::difference::Row;
 
-/// The longest piece of a line on one row, in bytes.
+/// Longer lines are split into pieces of this size, one per row.
 pub const PIECE: usize = 2_048;
-/// The most rows of a part.
 pub const ROWS_MOST: usize = 1_000;
-/// The most bytes of text of a part.
 pub const BYTES_MOST: usize = 64 * 1024;
 
-/// The rows that a line takes.
+/// Returns the number of pieces that a line of this length is split into, at least one.
 pub fn pieces(bytes: usize) -> usize {
     bytes.div_ceil(PIECE).max(1)
 }
 
-/// What of a line stands on its row of this index; whole characters.
+/// Returns the byte range of a line's piece, aligned to character boundaries.
 pub fn piece(line: &str, index: usize) -> Range<usize> {
     let at = |index: usize| line.floor_char_boundary(index.saturating_mul(PIECE));
     at(index)..at(index + 1)
 }
 
-/// How large a line is: the longer of what stands side by side, and all of it together, in bytes.
+/// The size of a line. A diff row can have two sides, the old and the new line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Weight {
     pub longest: usize,
@@ -30,34 +28,32 @@ pub struct Weight {
 }
 
 impl Weight {
-    /// Of one text.
     pub fn of(text: &str) -> Self {
         Self { longest: text.len(), all: text.len() }
     }
 
-    /// Of a row of a difference.
     pub fn of_row(row: &Row<'_>) -> Self {
         let lengths = || row.sides().map(|side| side.text.len());
         Self { longest: lengths().max().unwrap_or(0), all: lengths().sum() }
     }
 }
 
-/// A row: a piece of a line, both counted from 0.
+/// The zero-based line and piece that a displayed row shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct At {
     pub line: usize,
     pub piece: usize,
 }
 
-/// The parts of a text.
+/// The boundaries of the parts that a text is split into.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parts {
-    /// Where each starts, the end last.
+    /// The start of each part, followed by the end of the text.
     starts: Vec<At>,
 }
 
 impl Parts {
-    /// The parts of lines of these sizes; at least one.
+    /// Groups lines into parts. There is always at least one part.
     pub fn of(weights: impl Iterator<Item = Weight>) -> Self {
         let mut starts = vec![At { line: 0, piece: 0 }];
         let (mut rows, mut bytes, mut lines) = (0, 0, 0);
@@ -78,12 +74,11 @@ impl Parts {
         Self { starts }
     }
 
-    /// How many there are.
     pub fn count(&self) -> usize {
         self.starts.len() - 1
     }
 
-    /// The rows of a part, counted from 1; `pieces` tells how many rows a line takes.
+    /// Returns the rows of the one-based `part`. `pieces` returns the number of pieces in a line.
     pub fn rows(&self, part: usize, pieces: impl Fn(usize) -> usize) -> Vec<At> {
         let part = part.clamp(1, self.count());
         let (mut at, end) = (self.starts[part - 1], self.starts[part]);
@@ -99,7 +94,7 @@ impl Parts {
         rows
     }
 
-    /// The part in which a line begins, counted from 1.
+    /// Returns the one-based number of the part in which `line` starts.
     pub fn holding(&self, line: usize) -> usize {
         let at = At { line, piece: 0 };
         self.starts.partition_point(|start| *start <= at).clamp(1, self.count())

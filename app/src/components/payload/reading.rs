@@ -1,27 +1,26 @@
-//! Which part of a payload is read, and how. All of it stands in the address.
+//! The payload viewer's options, which are all stored in the URL.
 
 use std::str::FromStr;
 
-/// How a payload is laid out.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum View {
-    /// What changes, in one column; a payload that changes nothing that is known, as it is.
+    /// A unified diff, or just the payload if there is nothing to compare it with.
     #[default]
     Changes,
-    /// Before at the left, after at the right.
+    /// A side-by-side diff, with the old text on the left.
     Split,
-    /// The payload alone.
+    /// The payload without a diff.
     Whole,
-    /// The payload alone, exactly as it was sent.
+    /// The payload without a diff, exactly as it was submitted.
     Sent,
 }
 
-/// A line that is meant: of the text before (`B12`), of the text after (`A12`), or of the text itself (`L12` or `12`).
+/// A reference to a line in the text before (`B12`), the text after (`A12`), or a single text (`L12` or `12`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
     /// `B`, `A` or `L`.
     pub of: char,
-    /// From 1.
+    /// One-based.
     pub line: usize,
 }
 
@@ -36,31 +35,31 @@ impl FromStr for Place {
     }
 }
 
-/// What is read of a payload.
+/// Selects the part of a payload to show, and its layout.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reading {
-    /// The address of the page, without a query.
+    /// The page's path, without a query.
     page: String,
-    /// What its keys and ids begin with, where the page shows more than one payload.
+    /// The prefix of query keys and element ids, for pages that show more than one payload.
     prefix: &'static str,
     pub view: View,
-    /// Everything that folds is folded.
+    /// Whether all folds are collapsed.
     pub folded: bool,
-    /// All unchanged lines are shown with the changed ones.
+    /// Whether a diff includes all unchanged lines.
     pub all: bool,
-    /// Secrets are shown.
+    /// Whether secrets are shown instead of masked.
     pub secrets: bool,
-    /// Which part, from 1; 0 for the first, or the one that holds `line`.
+    /// The one-based part to show. Zero selects the part that contains `line`, or else the first part.
     pub part: usize,
-    /// The line that is looked for.
+    /// The line to jump to.
     pub line: Option<Place>,
-    /// What the address has to say for others on the page: another payload, a list.
+    /// Query parameters that links must preserve for the rest of the page, such as another payload or a list.
     beside: Vec<(String, String)>,
 }
 
 impl Reading {
-    /// What the query of `page` asks for: `diff=split`, `as=whole` or `as=sent`, `fold=all`, `context=all`,
-    /// `secrets=show`, `part=2`, `line=A42`; each with `prefix` before it. What is not understood does not count.
+    /// Parses `diff=split`, `as=whole`, `as=sent`, `fold=all`, `context=all`, `secrets=show`, `part=2` and `line=A42`.
+    /// Each key starts with `prefix`. Invalid values are ignored.
     pub fn of(page: &str, prefix: &'static str, query: impl Fn(&str) -> Option<String>) -> Self {
         let value = |key: &str| query(&format!("{prefix}{key}"));
         let says = |key: &str, word: &str| value(key).as_deref() == Some(word);
@@ -83,51 +82,50 @@ impl Reading {
         }
     }
 
-    /// The same on a page that shows another payload, too, whose layout stays.
+    /// Preserves the options of another payload on the same page in links.
     #[must_use]
     pub fn beside(self, other: &Self) -> Self {
         Self { beside: other.settings(), ..self }
     }
 
-    /// The same on a page with something else that its address tells of.
+    /// Preserves other query parameters of the page in links.
     #[must_use]
     pub fn keeping(self, beside: Vec<(String, String)>) -> Self {
         Self { beside, ..self }
     }
 
-    /// The page, without a query.
+    /// Returns the page's path, without a query.
     pub fn page(&self) -> &str {
         &self.page
     }
 
-    /// The id of an element of this payload.
     pub fn id(&self, of: char, line: usize) -> String {
         format!("{}{of}{line}", self.prefix)
     }
 
-    /// The key of the query under which something is asked for.
+    /// Returns `key` with this payload's prefix.
     pub fn key(&self, key: &str) -> String {
         format!("{}{key}", self.prefix)
     }
 
-    /// The id of the whole.
+    /// Returns the element id of the payload's card.
     pub fn card(&self) -> String {
         format!("{}payload", self.prefix)
     }
 
-    /// The same in another layout, from its beginning.
+    /// Switches to another layout and goes back to the first part.
     #[must_use]
     pub fn viewed(&self, view: View) -> Self {
         Self { view, part: 0, line: None, ..self.clone() }
     }
 
-    /// Another part of the same.
+    /// Switches to another part and clears the target line.
     #[must_use]
     pub fn part(&self, part: usize) -> Self {
         Self { part, line: None, ..self.clone() }
     }
 
-    /// What the address has to say for this, but for part and line.
+    /// Returns the query parameters for these options, except `part` and `line`.
     pub fn settings(&self) -> Vec<(String, String)> {
         let view = match self.view {
             View::Changes => None,
@@ -144,7 +142,7 @@ impl Reading {
         own.chain(self.beside.iter().cloned()).collect()
     }
 
-    /// The address of this.
+    /// Returns the URL that shows the payload with these options.
     pub fn href(&self) -> String {
         let mut query: Vec<String> = self.settings().iter().map(|(key, value)| pair(key, value)).collect();
         if self.part > 1 {
@@ -159,7 +157,6 @@ impl Reading {
     }
 }
 
-/// A part of a query.
 fn pair(key: &str, value: &str) -> String {
     form_urlencoded::Serializer::new(String::new()).append_pair(key, value).finish()
 }

@@ -1,4 +1,4 @@
-//! A line as what is drawn: text of one colour, marked or not, characters that would be invisible, or a secret.
+//! Splits a line into styled segments for syntax colours, changed text, invisible characters and masked secrets.
 
 use std::ops::Range;
 
@@ -10,39 +10,39 @@ use super::syntax::{LINE_MOST, Token};
 use crate::components::plain_text;
 use crate::components::requests::visible::{code, signs};
 
-/// A stretch of a line.
+/// A run of text with one style.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Segment {
     pub text: String,
-    /// Its colour, as a class of the style sheet; empty for none.
+    /// The CSS class for the colour, or empty.
     pub class: &'static str,
-    /// It is what differs between two lines.
+    /// Whether the text is highlighted as a change.
     pub marked: bool,
 }
 
-/// The class of a character that is written as its code.
+/// The CSS class of an invisible character that is shown as its code point.
 pub const HIDDEN: &str = "h";
 
-/// What is known of a line, each in its order and in its bytes.
+/// The inputs for styling a line. Each list is sorted, and its ranges are byte offsets in the line.
 #[derive(Clone, Copy, Default)]
 pub struct Known<'a> {
     pub tokens: &'a [Token],
-    /// What differs from another line.
+    /// The ranges that differ from the other side of the diff.
     pub marks: &'a [Range<usize>],
-    /// What is not shown.
+    /// The ranges to mask.
     pub secrets: &'a [Range<usize>],
-    /// How a terminal draws its beginning.
+    /// The ANSI style in effect at the start of the line.
     pub ink: Ink,
 }
 
-/// What is drawn of `line[piece]`.
+/// Returns the styled segments of `line[piece]`.
 pub fn segments(line: &str, piece: Range<usize>, known: Known<'_>) -> Vec<Segment> {
     let mut segments: Vec<Segment> = Vec::new();
     let mut draw = |class, marked, text: &str| match segments.last_mut() {
         Some(last) if last.class == class && last.marked == marked => last.text.push_str(text),
         _ => segments.push(Segment { text: text.to_owned(), class, marked }),
     };
-    // A very long line is looked at piece by piece.
+    // For a very long line, scan only this piece for escape sequences.
     let around = if line.len() > LINE_MOST { piece.clone() } else { 0..line.len() };
     let signs = signs(&line[around.clone()], &mut { known.ink });
     let mut signs =
@@ -77,7 +77,7 @@ pub fn segments(line: &str, piece: Range<usize>, known: Known<'_>) -> Vec<Segmen
         if here.is_some_and(|(_, ink)| ink.is_some()) {
             continue;
         }
-        // What is invisible may be needed, but not where it is all that changes.
+        // Some scripts need invisible characters, so reveal those only if they are the entire change.
         let alone = is_hidden(c) && marked.is_some_and(|mark| line[mark.clone()].chars().all(is_hidden));
         if here.is_some() || alone {
             draw(HIDDEN, marked.is_some(), &code(c));

@@ -1,4 +1,4 @@
-//! What a reader sees of a payload: bounded, whatever its size.
+//! Prepares one part of a payload for display. The result has a bounded size, however large the payload is.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -17,73 +17,76 @@ use super::segments::{Known, Segment, segments};
 use super::syntax::{Blocks, tokens};
 use crate::components::requests::visible::hidden;
 
-/// What is shown of a payload.
+/// One part of a payload or diff, ready to be turned into HTML.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shown {
-    /// What was read; its view is one that the payload has.
+    /// The options used. A layout that the payload doesn't support is replaced by the default.
     pub reading: Reading,
     pub media_type: String,
-    /// How many characters would be invisible, in all of it.
+    /// The number of invisible characters in the whole payload.
     pub hidden: usize,
-    /// What it can be shown as, by name.
+    /// The available layouts, with their labels. Empty if there is only one.
     pub views: Vec<(&'static str, View)>,
     pub body: Body,
-    /// Which part this is, from 1.
+    /// The one-based number of this part.
     pub part: usize,
     pub parts: usize,
-    /// Which lines this part holds, of how many.
+    /// The first and last line of this part, and the total number of lines.
     pub lines: (usize, usize, usize),
-    /// Something stood before.
+    /// Whether there is an earlier text to compare with.
     pub before: bool,
-    /// It has too many lines to be compared, so it stands here as it is.
+    /// Whether the payload is shown without a diff, because it has too many lines.
     pub uncompared: bool,
-    /// How most lines ended and end, where that changes.
+    /// The predominant line ending before and after, if it changed.
     pub line_ends: Option<(&'static str, &'static str)>,
-    /// It holds secrets, which are shown where the reading says so.
+    /// Whether the payload contains secrets. They are masked unless the options reveal them.
     pub secrets: bool,
 }
 
-/// The text of a part.
+/// The content of one part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Body {
-    /// It is what stood before; or only its layout is another one.
+    /// The old and the new text have the same content.
     Same {
         layout: bool,
     },
+    /// A single text.
     Lines(Vec<Line>),
+    /// A diff.
     Rows(Vec<Stretch>),
 }
 
-/// A line, or a piece of a long one.
+/// A line, or a piece of a long line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// From 1; `None` for what continues a line.
+    /// The one-based line number, or `None` for a continuation piece.
     pub number: Option<usize>,
     pub segments: Vec<Segment>,
-    /// The first line of the part, counted from 0, that does not fold under it.
+    /// The index in this part of the first later line that doesn't fold under this line.
     pub end: usize,
+    /// Whether the URL points to this line.
     pub looked_for: bool,
 }
 
-/// Rows that are folded together, or are not.
+/// Consecutive diff rows that are either all folded or all visible.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stretch {
     pub folded: bool,
     pub rows: Vec<Drawn>,
 }
 
-/// A row of a diff.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Drawn {
     Same(Cell, Cell),
     Changed(Option<Cell>, Option<Cell>),
+    /// A line of a patch that isn't content, such as a file or hunk header.
     Note(Cell),
-    /// So many unchanged lines are left out; they are shown at this address.
+    /// The number of omitted unchanged lines, and the URL that shows them.
     Gap(usize, String),
 }
 
 impl Drawn {
-    /// Whether a line on it is the one that is looked for.
+    /// Returns whether the URL points to a line in this row.
     pub fn looked_for(&self) -> bool {
         let is = |cell: &Cell| cell.looked_for;
         match self {
@@ -95,27 +98,28 @@ impl Drawn {
     }
 }
 
-/// A line of one of two texts, or a piece of it.
+/// A line, or a piece of a long line, on one side of a diff.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cell {
-    /// Its number; `None` for what continues a line, and for notes.
+    /// The line number, or `None` for continuation pieces and notes.
     pub number: Option<usize>,
-    /// Its id; `None` for what continues a line.
+    /// The element id, or `None` for continuation pieces.
     pub id: Option<String>,
     pub segments: Vec<Segment>,
+    /// Whether the URL points to this line.
     pub looked_for: bool,
 }
 
-/// The most lines of a text that is compared: more would take more memory than a page is worth.
+/// Longer texts aren't diffed, because that would take too much memory.
 const COMPARED_MOST: usize = 400_000;
-/// How long to look for the smallest difference before taking any.
+/// The time to search for a minimal diff before accepting a larger one.
 const PATIENCE: Duration = Duration::from_millis(300);
 
 const CHANGES: [(&str, View); 2] =
     [(t!(payload.view_unified), View::Changes), (t!(payload.view_side_by_side), View::Split)];
 
 impl Shown {
-    /// What `reading` asks for of a payload. May take some hundred milliseconds for a large one.
+    /// Renders the part that `options` selects. Can take a few hundred milliseconds for a large payload.
     pub fn of(payload: &Payload, reading: Reading) -> Self {
         let (text, before) = texts(payload);
         let (text, before) = (without_mark(&text), before.as_deref().map(without_mark));
@@ -126,7 +130,7 @@ impl Shown {
         };
         let laid_out = laid_out.filter(|laid_out| laid_out.trim_end() != text.trim_end());
         let strict = language != Language::Patch;
-        // A diff gets the page's own colours.
+        // Strip ANSI colours, because a diff gets the viewer's own colours.
         let plain = uncoloured(text);
         let patch = match (&before, language) {
             (None, Language::Patch | Language::Text) if !many(text) => patch::parse(&plain, strict),
@@ -167,7 +171,7 @@ impl Shown {
         }
     }
 
-    /// What differs between two payloads.
+    /// Renders the diff between two payloads.
     pub fn between(before: Option<&Payload>, after: Option<&Payload>, reading: Reading) -> Self {
         let media_type = after.or(before).map(Payload::media_type).unwrap_or_default();
         let (old, new) = (before.map(texts), after.map(texts));
@@ -203,7 +207,7 @@ impl Shown {
         }
     }
 
-    /// Two texts; JSON laid out alike, so that the order of keys is no difference.
+    /// Diffs two texts. JSON is normalized first, so that key order doesn't count as a change.
     fn comparing(self, before: &str, after: &str, language: Language) -> Self {
         let laid_out = laid_out_alike(before, after, language);
         let (old, new) = laid_out.as_ref().map_or((before, after), |(old, new)| (old, new));
@@ -224,7 +228,7 @@ impl Shown {
     fn with_lines(mut self, text: &str, language: Language, secrets: &[Range<usize>]) -> Self {
         self.secrets = !secrets.is_empty();
         let secrets: &[Range<usize>] = if self.reading.secrets { &[] } else { secrets };
-        // Each state of a progress that overwrote its line has a line of its own, so nothing hides behind another.
+        // Progress output overwrites its line with `\r`. Show each state on its own line, so that no text is hidden.
         self.hidden = self.hidden.saturating_sub(text.matches('\r').count() - text.matches("\r\n").count());
         let text = text.strip_suffix('\n').unwrap_or(text);
         let lines = text.split('\n').flat_map(|line| line.strip_suffix('\r').unwrap_or(line).split('\r'));
@@ -259,12 +263,13 @@ impl Shown {
         Self { body, part, parts: parts.count(), lines: (first + 1, last + 1, lines.len()), ..self }
     }
 
-    /// Rows, with the secrets of the old text and of the new one.
+    /// Fills the body with diff rows. `secrets` holds the ranges to mask in the old and the new text.
     fn with_rows(mut self, rows: &Rows<'_>, secrets: [Vec<Range<usize>>; 2]) -> Self {
         self.secrets = secrets.iter().any(|secrets| !secrets.is_empty());
         let secrets = if self.reading.secrets { [Vec::new(), Vec::new()] } else { secrets };
         let patch = matches!(rows, Rows::Patch(_));
-        // A line of a diff is one of its own; of two texts it is one after the change, unless it says otherwise.
+        // In a patch, a line number refers to the patch itself. Otherwise it refers to the new text, unless it has the
+        // `B` prefix.
         let wanted = self.reading.line.map(|Place { of, line }| match (patch, of) {
             (true, _) => ('L', line),
             (false, 'B') => ('B', line),
@@ -305,23 +310,23 @@ impl Shown {
         Self { body: Body::Rows(stretches), part, parts: parts.count(), lines, ..self }
     }
 
-    /// Which part is shown: the one that is asked for, or that which holds the line that is looked for.
+    /// Returns the part that contains `line` if given, or else the requested part.
     fn part(&self, parts: &Parts, line: Option<usize>) -> usize {
         let asked = self.reading.part;
         line.map_or(asked, |line| parts.holding(line)).clamp(1, parts.count())
     }
 }
 
-/// A payload and what stood before it, as texts to read.
+/// Returns the payload's text and its earlier text, if any.
 fn texts(payload: &Payload) -> (Cow<'_, str>, Option<Cow<'_, str>>) {
     match payload {
-        // Not copied: they may be large.
+        // Borrow the texts, because they can be large.
         Payload::Text { text, before, .. } => (text.into(), before.as_ref().map(Cow::from)),
         Payload::Json { .. } => (payload.text().into(), payload.before().map(Cow::from)),
     }
 }
 
-/// The text behind the byte order mark with which some editors begin a file.
+/// Removes the byte order mark that some editors put at the start of a file.
 fn without_mark(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
@@ -330,7 +335,7 @@ fn many(text: &str) -> bool {
     text.bytes().filter(|byte| *byte == b'\n').count() > COMPARED_MOST
 }
 
-/// Which of the lines in `range` stand in block texts.
+/// Returns, for each line in `range`, whether it's inside a YAML block scalar. Empty for other languages.
 fn blocks(lines: &[&str], language: Language, range: Range<usize>) -> Vec<bool> {
     if language != Language::Yaml {
         return Vec::new();
@@ -340,13 +345,13 @@ fn blocks(lines: &[&str], language: Language, range: Range<usize>) -> Vec<bool> 
     told.skip(range.start).collect()
 }
 
-/// For each row, the first one after it that does not fold under it.
+/// Returns, for each row, the index of the first later row that doesn't fold under it.
 fn row_ends(rows: &[At], lines: &[&str], language: Language) -> Vec<usize> {
     if !language.folds() {
         return (1..=rows.len()).collect();
     }
     let depths = depths(rows.iter().map(|at| lines[at.line]), language == Language::Yaml);
-    // What continues a line folds under its beginning.
+    // Continuation pieces fold under the first piece of their line.
     let deeper = rows.iter().zip(depths).map(|(at, depth)| if at.piece > 0 { depth + 1 } else { depth });
     ends(&deeper.collect::<Vec<_>>())
 }

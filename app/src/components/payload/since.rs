@@ -1,4 +1,4 @@
-//! What changed since the request that was asked for again.
+//! Shows how a resubmitted request differs from the earlier request.
 
 use governance::policy::Mode;
 use governance::request::PolicySince;
@@ -15,20 +15,21 @@ use crate::actions;
 use crate::components::plain_text::PlainText;
 use crate::kit::{Card, Fact, Facts};
 
-/// What the reader sees of it; bounded, like the payload itself.
+/// The differences from the earlier request. Its size is bounded, like that of a rendered payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SinceShown {
     earlier: RequestRef,
-    /// What each was and is, in words: action, target.
+    /// The label, old value and new value of each changed field, such as the action or the target.
     facts: Vec<(&'static str, String, String)>,
-    /// The reason then, where it is another one now.
+    /// The earlier reason, if it changed.
     reason: Option<String>,
     policies: Vec<PolicySince>,
     payload: Option<Shown>,
 }
 
 impl SinceShown {
-    /// What changed since the earlier request of this one. Takes some hundred milliseconds where a payload is `large`.
+    /// Compares a request with its earlier request, if it has one. Takes a few hundred milliseconds for a `large`
+    /// payload.
     pub fn of(detail: &Detail, reading: Reading, large: bool) -> Option<Self> {
         let Earlier { request, action, target, reason, payload, bound, since } = detail.earlier.as_ref()?;
         let (now, mut facts) = (&detail.request, Vec::new());
@@ -47,7 +48,7 @@ impl SinceShown {
             facts,
             reason: since.reason.then(|| reason.clone()),
             policies: since.policies.clone(),
-            // The digest also covers bound inputs, which have a card of their own.
+            // The digest also covers bound inputs, which have their own card.
             payload: (since.payload && !is_only_bound_changed).then(|| {
                 let between = |reading| Shown::between(payload.as_ref(), detail.payload.as_ref(), reading);
                 shared(large, reading, between)
@@ -60,7 +61,7 @@ impl SinceShown {
     }
 }
 
-/// What changed, or that nothing did.
+/// Lists the changes since the earlier request, or says that there are none.
 #[component]
 pub fn SinceCard(since: SinceShown) -> impl IntoView {
     let number = since.earlier.number;
@@ -112,7 +113,7 @@ pub fn SinceCard(since: SinceShown) -> impl IntoView {
     view! { <Card title id="since-payload" flush=true footer>{facts} {payload}</Card> }.into_any()
 }
 
-/// "Production Deploy Gate applies in version 4 (was: 3)."
+/// Describes a policy change, such as "Production Deploy Gate applies in version 4 (was: 3)."
 fn says(policy: &PolicySince) -> String {
     let name = &policy.name;
     let observed = |mode: Mode| if mode == Mode::Observe { t!(payload.in_test_mode) } else { "" };

@@ -1,5 +1,5 @@
-//! Large payloads are read a few at a time, and what several people read at once is worked out once: a comparison of
-//! five megabytes takes ten times as much memory for a moment.
+//! Limits how many large payloads are rendered at once, and shares results between identical requests. Diffing five
+//! megabytes briefly takes ten times that much memory.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread;
@@ -10,25 +10,20 @@ use tokio::sync::{Semaphore, SemaphorePermit, oneshot};
 use super::{Reading, Shown};
 use crate::{Refused, page};
 
-/// How many people read a large payload at once; others wait.
 const AT_ONCE: usize = 2;
-/// How long they wait.
 const PATIENCE: Duration = Duration::from_secs(30);
-/// How many readings are remembered for those who wait.
+/// The number of results that are cached for waiting requests.
 const REMEMBERED: usize = 8;
 
 static TURNS: Semaphore = Semaphore::const_new(AT_ONCE);
 static RECENT: Mutex<Vec<(Reading, Arc<OnceLock<Shown>>)>> = Mutex::new(Vec::new());
 
-/// The turn of somebody who reads a payload. Taken before the payload is loaded, and over when it is dropped.
+/// Permission to render a payload. Acquire it before loading the payload. Dropping it frees the slot.
 #[derive(Debug)]
 pub struct Turn(Option<SemaphorePermit<'static>>);
 
 impl Turn {
-    /// Waits for a turn where the payload is large.
-    ///
-    /// # Errors
-    /// 503 where too many others read.
+    /// Waits for a free slot if the payload is large. Fails with 503 after `PERMIT_TIMEOUT`.
     pub async fn wait(large: bool) -> Result<Self, Refused> {
         if !large {
             return Ok(Self(None));
@@ -39,15 +34,12 @@ impl Turn {
         }
     }
 
-    /// Does what the turn is for where it holds up no other request.
-    ///
-    /// # Errors
-    /// 500 where it panics.
+    /// Runs `work` on another thread, so that it doesn't block other requests. A panic becomes a 500 error.
     pub async fn work<T: Send + 'static>(self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Refused> {
         let Some(turn) = self.0 else { return page::blocking(work).await };
         let (done, result) = oneshot::channel();
-        // A thread of its own: the next one takes over what the allocator keeps of its memory, where each thread of a
-        // pool would keep as much. The turn is over with the work, which goes on when nobody waits for it any more.
+        // Use a new thread, so that the next one reuses the memory that the allocator retains. In a pool, every thread
+        // would retain that much. The permit is held until the work ends, even if the caller stops waiting.
         let work = move || {
             let result = work();
             drop(turn);
@@ -59,8 +51,8 @@ impl Turn {
     }
 }
 
-/// What `work` makes of a reading. Several who ask for the same of a `large` payload at once get one result: a payload
-/// never changes, and a reading names its request.
+/// Renders a payload, and caches the result if it's `large`, so that concurrent identical requests render it once. The
+/// options are a valid cache key, because they include the request's path and payloads never change.
 pub fn shared(large: bool, reading: Reading, work: impl FnOnce(Reading) -> Shown) -> Shown {
     if !large {
         return work(reading);

@@ -1,4 +1,4 @@
-//! Archiving a policy.
+//! The card to archive a policy.
 
 use governance::ids::TemplateId;
 use leptos::prelude::*;
@@ -9,14 +9,12 @@ use crate::form;
 use crate::kit::{Button, Card, Dialog, Form, Glyph, Variant};
 use crate::server_functions::policies::archive::ArchivePolicy;
 
-/// A card whose button asks first, naming what ends with the policy.
+/// An archive button with a confirmation dialog that says how many bindings will be removed.
 #[component]
 pub fn Archive(
-    /// The policy.
     id: TemplateId,
-    /// Its name.
     name: String,
-    /// How many bindings it has.
+    /// The number of bindings that the policy has.
     bindings: usize,
 ) -> impl IntoView {
     let ends = match bindings {
@@ -24,7 +22,7 @@ pub fn Archive(
         count => t!(policies.archive_places, count),
     };
     let typed = form::of::<ArchivePolicy>();
-    // What gates nothing is no protected action.
+    // Archiving an unbound policy doesn't require approval, so it needs no reason.
     let reason = (bindings > 0).then(|| {
         view! { <Reason id="archive-reason" typed=typed.value("reason", "") error=typed.error("reason") /> }
     });

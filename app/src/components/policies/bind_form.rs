@@ -1,4 +1,4 @@
-//! Binding a policy to a resource, from either side.
+//! The form to bind a policy to a resource, used on both the policy's and the resource's page.
 
 use governance::Scope;
 use governance::policy::Mode;
@@ -12,23 +12,21 @@ use crate::form::{self, Once};
 use crate::kit::{Button, Choice, ChoiceLayout, ErrorSummary, Field, Form, FormFooter, Glyph, RadioGroup, Select};
 use crate::server_functions::bindings::bind::Bind;
 
-/// What a [`BindForm`] leaves to choose.
+/// The side of the binding that the user chooses in a [`BindForm`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Open {
-    /// The policy is given, the resource is chosen (nothing to choose at the level of the organization).
+    /// The policy is fixed, and the user chooses a resource. At the organization level, there is nothing to choose.
     Resource { policy: String, choices: Vec<Choice> },
-    /// The resource is given (its id; the organization has none to name), the policy is chosen.
+    /// The resource is fixed, and the user chooses a policy. `resource` is an id, and is unused for the organization.
     Policy { resource: String, choices: Vec<Choice> },
 }
 
-/// The form that binds. Its level is the policy's scope.
 #[component]
 pub fn BindForm(
-    /// The level.
+    /// The policy's scope.
     level: Scope,
-    /// What is given and what is left to choose.
     open: Open,
-    /// The page that the form comes back to.
+    /// The page to return to after submitting.
     next: String,
 ) -> impl IntoView {
     let form = form::of::<Bind>();

@@ -1,4 +1,4 @@
-//! The questions before a binding is changed.
+//! Buttons and confirmation dialogs to change or remove a binding.
 
 use governance::policy::Mode;
 use governance::wire::policies::BindingView;
@@ -10,12 +10,11 @@ use crate::kit::{Button, Dialog, Field, Form, Size, TextArea, Variant, VisuallyH
 use crate::server_functions::bindings::set_mode::SetMode;
 use crate::server_functions::bindings::unbind::Unbind;
 
-/// The buttons of a binding: switch its mode, unbind it. Each asks before it acts.
+/// Buttons to switch a binding's mode or to unbind it, each with a confirmation dialog.
 #[component]
 pub fn BindingChanges(
-    /// The binding.
     binding: BindingView,
-    /// The page that the forms come back to.
+    /// The page to return to after submitting.
     next: String,
 ) -> impl IntoView {
     let BindingView { id, name, policy, mode, .. } = binding;
@@ -69,7 +68,7 @@ pub fn BindingChanges(
     }
 }
 
-/// A dialog with one form in it.
+/// A confirmation dialog that contains one form.
 #[component]
 fn Question(
     id: String,
@@ -78,7 +77,7 @@ fn Question(
     action: &'static str,
     button: &'static str,
     variant: Variant,
-    /// The fields.
+    /// The form's fields.
     children: Children,
 ) -> impl IntoView {
     let closes = id.clone();
@@ -96,15 +95,13 @@ fn Question(
     }
 }
 
-/// Why: a change of what gates an environment is a protected action itself.
+/// The reason field. Changing the policies that protect an environment can itself require approval.
 #[component]
 pub(super) fn Reason(
-    /// The id of the field.
     #[prop(into)]
     id: String,
-    /// What was typed.
+    /// The previously submitted value.
     typed: String,
-    /// What is wrong with it.
     #[prop(optional_no_strip)]
     error: Option<String>,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! Bindings as chips.
+//! Shows a policy's bindings as chips.
 
 use governance::ids::OrganizationId;
 use governance::names::sort_key;
@@ -10,15 +10,14 @@ use words::view;
 use super::scope::{capital, glyph, path_of};
 use crate::kit::{Badge, Chip, Glyph, Tone};
 
-/// How many chips stand in a list before the rest is counted.
+/// Further bindings are shown only as a count.
 const MOST: usize = 6;
 
-/// Where a policy is bound, with its mode where that is not to enforce. Leads to the resource.
+/// A chip that links to the bound resource, and says if the binding is in test mode.
 #[component]
 pub fn BindingChip(
-    /// The binding.
     binding: BindingView,
-    /// The organization, whose own page a binding at its level leads to.
+    /// The link target for an organization-level binding.
     organization: OrganizationId,
 ) -> impl IntoView {
     let observed = (binding.mode == Mode::Observe).then_some(t!(bindings.chip_test_mode));
@@ -26,17 +25,15 @@ pub fn BindingChip(
     view! { <Chip icon=glyph(binding.level) href=href>{capital_of(&binding)} {observed}</Chip> }
 }
 
-/// The organization is named as at the beginning of a sentence, slugs as they are.
+/// Returns the bound resource's name. Only the organization's label is capitalized, so slugs keep their case.
 fn capital_of(binding: &BindingView) -> String {
     if binding.resource.is_none() { capital(&binding.name) } else { binding.name.clone() }
 }
 
-/// All bindings of a policy by level, or that there is none.
+/// Shows a policy's bindings sorted by level and name, or a warning if it has none.
 #[component]
 pub fn BindingChips(
-    /// The bindings.
     bindings: Vec<BindingView>,
-    /// The organization.
     organization: OrganizationId,
 ) -> impl IntoView {
     if bindings.is_empty() {

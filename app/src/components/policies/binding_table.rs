@@ -1,4 +1,4 @@
-//! The bindings of a policy.
+//! The table of a policy's bindings.
 
 use governance::ids::OrganizationId;
 use governance::policy::Mode;
@@ -14,17 +14,15 @@ use crate::kit::{Badge, Cell, Column, ErrorSummary, Glyph, Icon, Row, Table, Ton
 use crate::server_functions::bindings::set_mode::SetMode;
 use crate::server_functions::bindings::unbind::Unbind;
 
-/// Where a policy is bound, with the mode of each.
+/// Lists the resources that a policy is bound to, with each binding's mode.
 #[component]
 pub fn BindingTable(
-    /// What the table holds, for screen readers.
+    /// The caption for screen readers.
     #[prop(into)]
     caption: String,
-    /// The bindings.
     bindings: Vec<BindingView>,
-    /// Their organization.
     organization: OrganizationId,
-    /// The page that the forms come back to; without it nothing can be changed.
+    /// The page to return to after a change. `None` makes the table read-only.
     #[prop(optional_no_strip)]
     next: Option<String>,
 ) -> impl IntoView {
@@ -59,10 +57,9 @@ pub fn BindingTable(
     view! { <Table caption columns>{rows}</Table> }
 }
 
-/// Whether a binding gates or only tells.
+/// Shows whether a binding is enforced or in test mode.
 #[component]
 pub fn ModeBadge(
-    /// The mode.
     mode: Mode,
 ) -> impl IntoView {
     match mode {
@@ -75,7 +72,7 @@ pub fn ModeBadge(
     }
 }
 
-/// Why a change of a binding on this page was refused, with the question that it waits for; nothing when none was.
+/// Shows the errors of a refused binding change, and the lockout confirmation if one is needed.
 #[component]
 pub fn ChangeRefused() -> impl IntoView {
     let (mode, unbind) = (form::of::<SetMode>(), form::of::<Unbind>());

@@ -1,4 +1,4 @@
-//! Choosing two versions of a policy to compare.
+//! Components to choose and compare two versions of a policy.
 
 use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
@@ -7,14 +7,14 @@ use words::view;
 use crate::components::comparison::{FieldChanges, Strength};
 use crate::kit::{Button, Card, Choice, Glyph, Select};
 
-/// A form whose fields stand in the address: which version with which.
+/// A GET form to choose the two versions.
 #[component]
 pub fn CompareForm(
-    /// The numbers of all versions, the newest first.
+    /// All version numbers, newest first.
     versions: Vec<u32>,
-    /// The old version that is chosen.
+    /// The selected old version.
     from: u32,
-    /// The new version that is chosen.
+    /// The selected new version.
     to: u32,
 ) -> impl IntoView {
     let choices: Vec<Choice> = versions
@@ -34,10 +34,9 @@ pub fn CompareForm(
     }
 }
 
-/// Two versions beside each other: which fields differ, and what that does to the policy's strength.
+/// Shows the fields that differ between two versions, and whether the policy got weaker or stronger.
 #[component]
 pub fn Compared(
-    /// The comparison.
     comparison: ComparisonView,
 ) -> impl IntoView {
     let title = match comparison.to {

@@ -1,4 +1,4 @@
-//! What analysis finds wrong with policies.
+//! Shows the problems that policy analysis found.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,15 +9,14 @@ use words::view;
 
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
-/// The findings about one policy.
 pub fn about(all: &[PolicyFinding], policy: TemplateId) -> Vec<PolicyFinding> {
     all.iter().filter(|finding| finding.policy.id == policy.0).cloned().collect()
 }
 
-/// How many policies need a look, and why; nothing when none does.
+/// Shows how many policies need attention, grouped by problem. Renders nothing if there are no findings.
 #[component]
 pub fn FindingsSummary(
-    /// The findings about every policy.
+    /// The findings for all policies.
     findings: Vec<PolicyFinding>,
 ) -> impl IntoView {
     (!findings.is_empty()).then(|| {
@@ -48,10 +47,9 @@ fn line(flaw: PolicyFlaw, policies: Vec<(String, String)>) -> impl IntoView {
     view! { <li>{flaw.title()}": "{links}</li> }
 }
 
-/// The findings about one policy in a line each, for lists.
+/// Shows one policy's findings, one line each, for use in lists.
 #[component]
 pub fn FindingLines(
-    /// The findings about the policy.
     findings: Vec<PolicyFinding>,
 ) -> impl IntoView {
     findings
@@ -67,10 +65,9 @@ pub fn FindingLines(
         .collect::<Vec<_>>()
 }
 
-/// The findings about one policy with what to do about each.
+/// Shows one policy's findings as notices, with advice on how to fix each.
 #[component]
 pub fn FindingNotices(
-    /// The findings about the policy.
     findings: Vec<PolicyFinding>,
 ) -> impl IntoView {
     findings

@@ -1,4 +1,4 @@
-//! The versions of a policy.
+//! A policy's version history.
 
 use governance::ids::TemplateId;
 use governance::wire::policies::VersionView;
@@ -10,28 +10,25 @@ use crate::components::comparison::FieldChanges;
 use crate::kit::{Button, Disclosure, Fact, Facts, Glyph, Size, Timeline, TimelineItem, VisuallyHidden};
 use crate::moment::Moment;
 
-/// How earlier versions can be restored.
+/// The policy whose earlier versions the user can restore.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Restorable {
-    /// The policy.
     pub id: TemplateId,
-    /// Bound somewhere, so that the change may have to be approved.
+    /// Whether the policy has bindings, in which case restoring can require approval.
     pub bound: bool,
 }
 
-/// Who saved which version when, with the fields that each changed.
+/// A timeline of versions, each with its author, time and changed fields.
 #[component]
 pub fn History(
-    /// The policy.
     id: TemplateId,
-    /// The versions to show, the newest first.
+    /// Newest first.
     versions: Vec<VersionView>,
-    /// The number of the current version.
+    /// The current version number.
     current: u32,
-    /// Present for those who may go back to an earlier version.
+    /// `Some` if the user can restore earlier versions.
     #[prop(optional_no_strip)]
     restorable: Option<Restorable>,
-    /// Now.
     moment: Moment,
 ) -> impl IntoView {
     let items: Vec<_> = versions

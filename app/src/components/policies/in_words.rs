@@ -1,4 +1,4 @@
-//! A policy in words.
+//! A human-readable summary of a policy.
 
 use governance::policy::protects::every_action_but;
 use governance::wire::policies::PolicyView;
@@ -9,10 +9,9 @@ use super::scope::capital;
 use crate::actions;
 use crate::kit::{Chip, Fact, Facts, Notice, Tone};
 
-/// What a policy protects, what it needs, from whom, and when.
+/// Lists a policy's actions, quorum, approvers and conditions.
 #[component]
 pub fn InWords(
-    /// The policy.
     policy: PolicyView,
 ) -> impl IntoView {
     let body = policy.body;
@@ -61,7 +60,7 @@ pub fn InWords(
     }
 }
 
-/// The name of an action by its key.
+/// Returns an action's display name, or `key` itself if it isn't a valid action key.
 pub fn action_title(key: &str) -> String {
     key.parse().map_or_else(|_| key.to_owned(), actions::name)
 }

@@ -1,4 +1,4 @@
-//! The warning of a policy that nobody could satisfy, or not for every requester.
+//! Warnings for a policy that the current members can't satisfy, either at all or for certain requesters.
 
 use leptos::prelude::*;
 use words::view;
@@ -6,15 +6,14 @@ use words::view;
 use super::scope::capital;
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
-/// Why the present members cannot satisfy a policy, and whose requests would wait in vain; nothing
-/// when they can for everyone.
+/// Explains why the current members can't satisfy a policy, and for which requesters. Renders nothing if the policy is
+/// feasible for everyone.
 #[component]
 pub fn Infeasible(
-    /// The smallest reasons.
+    /// A minimal set of reasons why no request can be approved.
     reasons: Vec<String>,
-    /// Whose requests nobody could finish although others' could be, in sentences.
+    /// Sentences that name the requesters whose requests can't be approved, although other requests can.
     in_vain: Vec<String>,
-    /// Whether the reader can invite people.
     #[prop(optional)]
     can_invite: bool,
 ) -> impl IntoView {
@@ -46,12 +45,12 @@ pub fn Infeasible(
     view! { {never} {not_for_all} }
 }
 
-/// The same in a line each, for lists; nothing when they can for everyone.
+/// The compact form of [`InfeasibleNotice`] for lists, with one line per warning.
 #[component]
 pub fn InfeasibleLine(
-    /// The smallest reasons.
+    /// A minimal set of reasons why no request can be approved.
     reasons: Vec<String>,
-    /// Whose requests nobody could finish although others' could be, in sentences.
+    /// Sentences that name the requesters whose requests can't be approved, although other requests can.
     in_vain: Vec<String>,
 ) -> impl IntoView {
     let never = (!reasons.is_empty()).then(|| t!(policies.infeasible_because, reasons = reasons.join("; ")));

@@ -11,17 +11,15 @@ use super::scope::capital;
 use super::{BindingChips, FindingLines, InfeasibleLine, PendingChips, about};
 use crate::kit::{Cell, Column, Row, Table};
 
-/// Policies with what each needs, when, and where it is bound.
+/// A table of policies with their quorum, conditions and bindings.
 #[component]
 pub fn PolicyList(
-    /// The policies.
     policies: Vec<PolicyView>,
-    /// What analysis finds wrong with them.
+    /// The analysis findings for all policies.
     findings: Vec<PolicyFinding>,
-    /// The changes that wait for approval.
+    /// Policy changes that are waiting for approval.
     #[prop(optional)]
     pending: Vec<PendingChange>,
-    /// Their organization.
     organization: OrganizationId,
 ) -> impl IntoView {
     let columns = [
@@ -47,17 +45,17 @@ fn row(
     changes.retain(|change| change.policy == id);
     let findings = about(findings, policy.id);
     let body = policy.body;
-    // That every reviewer can approve goes without saying.
+    // Mention approvers only if the policy restricts them.
     let approvers = body.approvers.is_some().then_some(policy.approvers_say);
     let reason = body.conditions.require_reason.then_some(t!(policies.reason_is_required));
-    // What an archived policy would need, nobody waits for.
+    // An archived policy blocks no requests, so its feasibility doesn't matter.
     let infeasible = (!policy.archived).then(|| {
         view! { <InfeasibleLine reasons=policy.infeasible in_vain=policy.in_vain /> }
     });
     let bound = if policy.archived {
         view! { <span class="text-muted">{t!(policies.archived)}</span> }.into_any()
     } else if !changes.is_empty() {
-        // What waits to be bound isn't told as bound to nothing.
+        // Don't warn that a policy is unused while a binding is waiting for approval.
         let bindings =
             (!policy.bindings.is_empty()).then(|| view! { <BindingChips bindings=policy.bindings organization /> });
         view! { <div class="grid gap-1.5">{bindings} <PendingChips changes policy=id /></div> }.into_any()

@@ -1,4 +1,4 @@
-//! The question before a policy is put in force that could lock its makers out.
+//! The confirmation before enforcing a policy that could lock administrators out.
 
 use governance::payload::Digest;
 use leptos::prelude::*;
@@ -8,19 +8,18 @@ use super::scope::capital;
 use crate::form::Filled;
 use crate::kit::{Button, Field, Form, Notice, TextInput, Tone, Variant};
 
-/// What is typed to go on.
+/// The user must type this phrase to continue.
 const PHRASE: &str = t!(policies.lockout_phrase);
 
-/// In a form that came back because no one could take the change back: what would be stuck and until when, and the
-/// field that confirms it. Nothing otherwise.
+/// If the form was refused because no one could undo the change, explains the lockout and asks for the confirmation
+/// phrase. Otherwise renders nothing.
 #[component]
 pub fn LockedOut(
-    /// The form.
     form: Filled,
 ) -> impl IntoView {
     let typed = form.value("understood", "");
-    // Who has seen the question before and typed something else. What is stuck may have changed since, so the phrase
-    // itself is typed anew.
+    // Show an error if the user already saw the warning and typed something else. Never prefill the correct phrase,
+    // because the impact can have changed since then.
     let unanswered = !form.value("confirmed", "").is_empty() && !is_phrase(&typed);
     let error = unanswered.then(|| t!(policies.lockout_error, phrase = PHRASE));
     let typed = if unanswered { typed } else { String::new() };
@@ -45,15 +44,14 @@ pub fn LockedOut(
     })
 }
 
-/// The same for a form in a dialog, which is closed when its page comes back: a form of its own, with everything that was
-/// typed.
+/// Shows [`LockoutConfirmation`] for a form in a dialog. The dialog is closed after the page reloads, so this renders a
+/// separate form with the submitted values as hidden fields.
 #[component]
 pub fn LockedOutStep(
-    /// The form.
     form: Filled,
-    /// Where it posts to.
+    /// The URL that the form posts to.
     action: &'static str,
-    /// What its button says.
+    /// The label of the submit button.
     #[prop(into)]
     submit: String,
 ) -> impl IntoView {
@@ -71,7 +69,7 @@ pub fn LockedOutStep(
     })
 }
 
-/// What counts as confirmed: what was shown, where the phrase was typed.
+/// Returns the digest of the impact that the user saw, if they typed the confirmation phrase.
 pub fn understood(seen: Option<Digest>, typed: &str) -> Option<Digest> {
     seen.filter(|_| is_phrase(typed))
 }

@@ -1,4 +1,4 @@
-//! Policies and their bindings, as administrators see them.
+//! Components to view and manage policies and their bindings.
 
 mod archive;
 mod bind_form;

@@ -1,4 +1,4 @@
-//! Pending requests that are still under an older version of a policy.
+//! The notice about pending requests that still use an older version of a policy.
 
 use governance::ids::TemplateId;
 use leptos::prelude::*;
@@ -6,17 +6,15 @@ use words::view;
 
 use crate::kit::{Notice, Tone};
 
-/// How many there are, as a sentence; `None` where there are none.
+/// Returns a sentence with the number of such requests, or `None` if `count` is zero.
 pub fn on_older_versions(count: u64) -> Option<String> {
     (count > 0).then(|| t!(policies.older_versions_title, count))
 }
 
-/// Says how many there are, and leads to them; nothing where there are none.
+/// Shows the number of such requests, with a link to them. Renders nothing if `count` is zero.
 #[component]
 pub fn OlderVersions(
-    /// The policy.
     id: TemplateId,
-    /// How many requests.
     count: u64,
 ) -> impl IntoView {
     on_older_versions(count).map(|says| {

@@ -1,4 +1,4 @@
-//! Changes of a policy that wait for approval.
+//! Shows policy changes that are waiting for approval.
 
 use governance::ids::TemplateId;
 use leptos::prelude::*;
@@ -7,7 +7,7 @@ use words::view;
 
 use crate::kit::{Chip, Glyph, Notice, Tone};
 
-/// The requests that would change a policy, each once, with what they would change.
+/// Returns each request that would change `policy` once, with a description of its changes.
 fn requests_about(changes: &[PendingChange], policy: TemplateId) -> Vec<(&PendingChange, String)> {
     let mine: Vec<_> = changes.iter().filter(|change| change.policy == policy).collect();
     let by_request = mine.chunk_by(|one, next| one.request == next.request);
@@ -16,12 +16,11 @@ fn requests_about(changes: &[PendingChange], policy: TemplateId) -> Vec<(&Pendin
         .collect()
 }
 
-/// "Waiting for approval · #47" for a policy in a list; nothing where no change waits.
+/// Shows a chip such as "Waiting for approval · #47" for each pending request, for use in lists.
 #[component]
 pub fn PendingChips(
-    /// The changes of all policies.
+    /// The pending changes of all policies.
     changes: Vec<PendingChange>,
-    /// The policy.
     policy: TemplateId,
 ) -> impl IntoView {
     let chips = requests_about(&changes, policy).into_iter().map(|(change, _)| {
@@ -33,12 +32,11 @@ pub fn PendingChips(
     (!chips.is_empty()).then(|| view! { <div class="chips">{chips}</div> })
 }
 
-/// The same on the policy's page, with what would change.
+/// Shows a notice that describes each pending request's changes, for the policy's page.
 #[component]
 pub fn PendingNotices(
-    /// The changes of all policies.
+    /// The pending changes of all policies.
     changes: Vec<PendingChange>,
-    /// The policy.
     policy: TemplateId,
 ) -> impl IntoView {
     let notices = requests_about(&changes, policy).into_iter().map(|(change, says)| {

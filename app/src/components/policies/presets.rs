@@ -1,4 +1,4 @@
-//! Example policies, to start from.
+//! Example policies that users can start from.
 
 use governance::policy::presets::{Preset, presets};
 use leptos::prelude::*;
@@ -7,17 +7,17 @@ use words::view;
 use super::scope::{glyph, title};
 use crate::kit::{Badge, LinkButton, Size, VisuallyHidden};
 
-/// The preset of a key. Its hours are those of the organization's time zone.
+/// Finds a preset by key, and clears its time zone so that it uses the organization's.
 pub fn preset(key: &str) -> Option<Preset> {
     let mut preset = presets().into_iter().find(|preset| preset.key == key)?;
     preset.body.conditions.timezone = None;
     Some(preset)
 }
 
-/// The presets as cards that lead to the editor.
+/// Shows each preset as a card that links to the editor.
 #[component]
 pub fn Presets(
-    /// The key of the one that the editor started from.
+    /// The key of the preset that the editor started from.
     #[prop(into, optional)]
     chosen: String,
 ) -> impl IntoView {

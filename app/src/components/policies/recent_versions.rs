@@ -1,4 +1,4 @@
-//! The last versions of a policy, beside it.
+//! The card with a policy's most recent versions.
 
 use governance::ids::TemplateId;
 use governance::wire::policies::VersionView;
@@ -8,19 +8,16 @@ use words::view;
 use crate::kit::{Card, Glyph, Timeline, TimelineItem};
 use crate::moment::Moment;
 
-/// How many versions are shown.
 pub const RECENT: u64 = 4;
 
-/// The last versions, and the way to all of them.
+/// Lists the latest versions, with a link to the full history.
 #[component]
 pub fn RecentVersions(
-    /// The policy.
     id: TemplateId,
-    /// The last versions, the newest first.
+    /// Newest first.
     versions: Vec<VersionView>,
-    /// How many there are.
+    /// The total number of versions.
     all: u32,
-    /// Now.
     moment: Moment,
 ) -> impl IntoView {
     let items: Vec<_> = versions

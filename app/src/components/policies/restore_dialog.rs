@@ -1,4 +1,4 @@
-//! The question before an earlier version of a policy is restored.
+//! The confirmation dialog to restore an earlier version of a policy.
 
 use leptos::prelude::*;
 use words::view;
@@ -9,18 +9,16 @@ use crate::form;
 use crate::kit::{Button, Dialog, Form, Variant};
 use crate::server_functions::policies::restore::RestorePolicy;
 
-/// Names what restoring does. A button that `opens` the id `restore-<version>` shows it.
+/// The dialog's id is `restore-<version>`. Pass that id to a button's `opens` prop.
 #[component]
 pub fn RestoreDialog(
-    /// The policy.
     restorable: Restorable,
-    /// The version to go back to.
     version: u32,
 ) -> impl IntoView {
     let Restorable { id, bound } = restorable;
     let dialog = format!("restore-{version}");
     let typed = form::of_row::<RestorePolicy>("version", &version.to_string());
-    // What gates nothing is no protected action.
+    // Changing an unbound policy doesn't require approval, so it needs no reason.
     let reason = bound.then(|| {
         view! {
             <Reason

@@ -1,4 +1,4 @@
-//! The four levels at which policies are bound: their words, icons and addresses.
+//! Labels, icons and page paths for the four scopes at which policies are bound.
 
 use governance::Scope;
 use governance::ids::OrganizationId;
@@ -8,7 +8,6 @@ use uuid::Uuid;
 
 use crate::kit::Glyph;
 
-/// The icon of a level.
 pub fn glyph(scope: Scope) -> Glyph {
     match scope {
         Scope::Organization => Glyph::Building2,
@@ -18,7 +17,7 @@ pub fn glyph(scope: Scope) -> Glyph {
     }
 }
 
-/// The level's word with a capital letter.
+/// Returns the scope's capitalized name.
 pub fn title(scope: Scope) -> &'static str {
     match scope {
         Scope::Organization => t!(policies.level_organization),
@@ -28,12 +27,12 @@ pub fn title(scope: Scope) -> &'static str {
     }
 }
 
-/// The page that tells what gates a resource.
+/// Returns the path of the page that lists a resource's policies.
 pub fn resource_path(scope: Scope, id: Uuid) -> String {
     format!("/resources/{scope}/{id}")
 }
 
-/// The page of the resource that a binding stands at.
+/// Returns the path of the bound resource's page.
 pub fn path_of(binding: &BindingView, organization: OrganizationId) -> String {
     resource_path(binding.level, binding.resource.as_ref().map_or(organization.0, |resource| resource.id))
 }

@@ -1,4 +1,4 @@
-//! A change of bindings that waits for approval.
+//! The notice about a binding change that requires approval.
 
 use governance::request::StateName;
 use governance::wire::requests::RequestView;
@@ -7,10 +7,10 @@ use words::view;
 
 use crate::kit::{Notice, Tone};
 
-/// What became of the change that the reader just asked for, with the way to its request.
+/// Shows the state of the change that the user just requested, with a link to its request.
 #[component]
 pub fn WaitingChange(
-    /// The request that carries the change out.
+    /// The request that applies the change.
     request: RequestView,
 ) -> impl IntoView {
     let (tone, title, says) = match request.state {

@@ -1,4 +1,4 @@
-//! What a policy would have done to the requests of the last days.
+//! Shows replays, which estimate how a policy would have affected recent requests.
 
 mod report;
 mod summary;

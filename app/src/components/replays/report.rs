@@ -1,4 +1,4 @@
-//! A replay in full: every difference with the requests that would have met with it.
+//! The full replay report, which lists the affected requests for each kind of difference.
 
 use governance::wire::Ref;
 use governance::wire::replays::{ReplayGroup, ReplayView, ReplayedRequest};
@@ -9,7 +9,7 @@ use super::summary::{ReplaySummary, glyph};
 use crate::kit::{Card, Cell, Column, Icon, Row, Stat, Table};
 use crate::moment::Moment;
 
-/// The figures first, then the requests.
+/// Shows the totals, followed by a table of requests for each kind of difference.
 #[component]
 pub fn ReplayReport(replay: ReplayView, moment: Moment) -> impl IntoView {
     let stats = [
@@ -73,10 +73,10 @@ fn row(request: ReplayedRequest, changes: bool, moment: Moment) -> impl IntoView
     }
 }
 
-/// How many people stand in a list.
+/// Further people are shown only as a count.
 const NAMED: usize = 5;
 
-/// "Without Cy and Di. Different approvals."
+/// Describes how the approvers would differ, such as "Without Cy and Di. Different approvals."
 fn change(request: &ReplayedRequest) -> String {
     let mut says = Vec::new();
     if !request.gained.is_empty() {

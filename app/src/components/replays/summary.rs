@@ -1,4 +1,4 @@
-//! A replay in a few lines, beside the editor and at the head of its page.
+//! A short summary of a replay, shown next to the editor and at the top of the report.
 
 use chrono::TimeDelta;
 use governance::replay::Difference;
@@ -9,7 +9,7 @@ use words::view;
 
 use crate::kit::{Glyph, Icon};
 
-/// "Of 120 requests in the last 30 days, 14 would have needed approval."
+/// Summarizes a replay, such as "Of 120 requests in the last 30 days, 14 would have needed approval."
 #[component]
 pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
     let newly = replay.count(Difference::NewlyGated);
@@ -37,7 +37,6 @@ pub fn ReplaySummary(replay: ReplayView) -> impl IntoView {
     }
 }
 
-/// The icon of a difference.
 pub(super) fn glyph(difference: Difference) -> Glyph {
     match difference {
         Difference::NewlyGated => Glyph::Lock,
@@ -60,7 +59,7 @@ fn head(replay: &ReplayView) -> String {
     t!(replay.summary, places, requests, days)
 }
 
-/// What newly gated requests would have cost in waiting.
+/// Describes the estimated wait for the requests that would newly require approval.
 fn wait(newly: u64, waiting: Option<WaitingView>) -> String {
     let Some(waiting) = waiting else {
         return t!(replay.no_estimate).to_owned();
@@ -77,7 +76,7 @@ fn wait(newly: u64, waiting: Option<WaitingView>) -> String {
     )
 }
 
-/// What the figures rest on.
+/// Describes the replay's assumptions and limits.
 fn caveat(replay: &ReplayView) -> String {
     let mut says = vec![t!(replay.caveat).to_owned()];
     if replay.gone > 0 {

@@ -1,4 +1,4 @@
-//! The details of a request: what exactly is asked, until when, and who runs it.
+//! A request's details, such as its action, target, expiry and executor.
 
 use governance::StateName;
 use governance::gate::Gate;
@@ -13,11 +13,11 @@ use crate::components::policies::scope::resource_path;
 use crate::kit::{Code, Fact, Facts, Person};
 use crate::moment::Moment;
 
-/// The facts that few decisions need.
+/// Lists the details that approvers rarely need for a decision.
 #[component]
 pub fn RequestFacts(
     request: RequestView,
-    /// That Countersign gave it up, if it did: see [`executor::given_up`].
+    /// The message to show if Countersign gave up on the execution. See [`executor::given_up_message`].
     #[prop(default = None)]
     given_up: Option<String>,
     moment: Moment,

@@ -1,4 +1,4 @@
-//! Why an approved request can't run now.
+//! Explains why an approved request can't run now.
 
 use governance::Violation;
 use governance::wire::requests::RequestView;
@@ -12,12 +12,12 @@ use crate::refused::sentence;
 use crate::server_functions::requests::AllowOlderRequest;
 use crate::status::violation_text;
 
-/// Everything that a claim would be refused for, and the button that lets an older request run all the same. Nothing
-/// where a claim would succeed.
+/// Lists the reasons why a claim would be refused. If a newer request already ran, offers to allow this older one
+/// anyway. Renders nothing if a claim would succeed.
 #[component]
 pub fn BlockedNotice(request: RequestView) -> impl IntoView {
     let RequestView { id, blocked_by, can_cancel, .. } = request;
-    // Who can cancel an approved request can claim it, too.
+    // A member who can cancel an approved request can also claim it.
     let allow = (can_cancel && blocked_by.iter().any(Violation::is_newer_released)).then(|| {
         view! {
             <Form action={form::action::<AllowOlderRequest>()} bare=true>

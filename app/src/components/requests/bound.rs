@@ -7,11 +7,11 @@ use words::view;
 use super::visible::visible;
 use crate::kit::{Card, Code, Fact, Facts};
 
-/// Shows nothing for a request without bound inputs.
+/// Lists the bound inputs. Renders nothing if there are none.
 #[component]
 pub fn BoundCard(
     bound: BoundInputs,
-    /// Those of the request that this one repeats, to mark what differs.
+    /// The bound inputs of the resubmitted request, used to mark differences.
     #[prop(default = None)]
     earlier: Option<BoundInputs>,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! Who asks, since when, and which requests belong together.
+//! The line under a request's title, with the requester, the time and related requests.
 
 use governance::wire::requests::{RequestRef, RequestView};
 use leptos::prelude::*;
@@ -7,13 +7,13 @@ use words::view;
 use super::visible::visible;
 use crate::moment::Moment;
 
-/// "Ethan Brooks through the token ci · 5 minutes ago · resubmits #47".
+/// Renders a line such as "Ethan Brooks through the token ci · 5 minutes ago · resubmits #47".
 #[component]
 pub fn Byline(
     request: RequestView,
-    /// The token that it was opened through, by name.
+    /// The name of the API token that opened the request.
     token: Option<String>,
-    /// The requests that ask for the same again.
+    /// Later requests that resubmit this one.
     resubmissions: Vec<RequestRef>,
     moment: Moment,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! What a change of policies would do, for those who approve it.
+//! Shows approvers the effect of a requested policy change.
 
 use governance::analysis::Change;
 use governance::policy_file::Planned;
@@ -8,11 +8,11 @@ use words::view;
 use crate::components::comparison::FieldChanges;
 use crate::kit::{Badge, Card, Glyph, Tone};
 
-/// Each change in words: whether it weakens or strengthens what is in force, with an example, and the
-/// fields that differ. Nothing for a request that changes no policy.
+/// Lists each change with its effect on the policy's strength, examples and the changed fields. Renders nothing if the
+/// request changes no policy.
 #[component]
 pub fn ChangesCard(
-    /// The changes, in the order in which they are made.
+    /// In the order in which they are applied.
     changes: Vec<Planned>,
 ) -> impl IntoView {
     (!changes.is_empty()).then(|| {

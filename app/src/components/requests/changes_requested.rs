@@ -1,4 +1,4 @@
-//! An approver who asked for changes before they approve.
+//! The notice that an approver has requested changes.
 
 use governance::StateName;
 use governance::event::{EventKind, written};
@@ -13,7 +13,8 @@ use super::visible::visible;
 use crate::kit::{Glyph, LinkButton, Notice, Size, Tone};
 use crate::moment::Moment;
 
-/// The newest request for changes to a pending request whose author hasn't approved since.
+/// Finds the newest comment that requests changes and whose author hasn't reviewed. Returns `None` unless the request
+/// is pending.
 pub fn changes_requested<'a>(request: &RequestView, timeline: &'a [EventView]) -> Option<&'a EventView> {
     let asks = |event: &&EventView| {
         event.kind == Some(EventKind::RequestCommented) && event.detail["changesRequested"] == true
@@ -25,15 +26,14 @@ pub fn changes_requested<'a>(request: &RequestView, timeline: &'a [EventView]) -
     timeline.iter().rev().filter(asks).find(|event| pending && !reviewed(event))
 }
 
-/// Says who asked for changes, and offers the requester the next step.
+/// Shows who requested changes, and offers the requester a button to resubmit.
 #[component]
 pub fn ChangesRequested(
     request: RequestView,
-    /// The event.
+    /// The comment event that requested the changes.
     by: EventView,
-    /// The reader.
+    /// The current user.
     me: MemberId,
-    /// Whether the reader may open requests.
     may_open: bool,
     moment: Moment,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! What the reader can decide, or why they cannot.
+//! The approve and reject controls of a pending request.
 
 use governance::StateName;
 use governance::ids::MemberId;
@@ -14,24 +14,24 @@ use crate::kit::{Button, Form, Glyph, Icon, Variant};
 use crate::server_functions::requests::RetractApproval;
 use crate::session::Ways;
 
-/// The reader's part in a pending request: a bar that stays in view.
+/// A sticky bar with the review form, or with the reason why the user can't review.
 #[component]
 pub fn DecisionCard(
     request: RequestView,
-    /// The reader.
+    /// The current user.
     me: MemberId,
     /// The state of the review form.
     form: Filled,
-    /// What opens after the decision.
+    /// The page to open after the decision.
     #[prop(optional)]
     after: After,
-    /// How the reader confirms an approval, if they have to.
+    /// The user's second factors, if approving requires one.
     #[prop(optional_no_strip)]
     step_up: Option<Ways>,
 ) -> impl IntoView {
     debug_assert_eq!(request.state, StateName::Pending);
     if request.can_approve.eligible {
-        // The question for a reason is too tall to stay in view: it would cover what is decided.
+        // The rejection form isn't sticky, because it's tall enough to cover the request.
         let class = if is_rejecting(&form) { "decision decision-asked" } else { "decision" };
         return view! {
             <section class=class id="review">

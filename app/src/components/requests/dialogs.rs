@@ -1,4 +1,4 @@
-//! Cancelling, and commenting.
+//! The dialog to cancel a request, and the comment form.
 
 use governance::StateName;
 use governance::wire::requests::RequestView;
@@ -11,14 +11,12 @@ use crate::form::{self, Filled, Once};
 use crate::kit::{Button, Dialog, Field, Form, Glyph, TextArea, Variant};
 use crate::server_functions::requests::{CancelRequest, CommentOnRequest};
 
-/// The id of the dialog that cancels.
 pub const CANCEL: &str = "cancel";
 
-/// The question before a request is cancelled.
+/// Asks for confirmation and an optional reason.
 #[component]
 pub fn CancelDialog(
     request: RequestView,
-    /// The state of its form.
     form: Filled,
 ) -> impl IntoView {
     let consequence = match request.state {
@@ -43,13 +41,12 @@ pub fn CancelDialog(
     }
 }
 
-/// The field below a timeline.
+/// The comment form below a request's timeline.
 #[component]
 pub fn CommentForm(
     request: RequestView,
-    /// The state of the form.
     form: Filled,
-    /// What was typed into a review that came too late: it can still be said.
+    /// The comment from a review that came too late, prefilled so that the user can still post it.
     unsaid: String,
 ) -> impl IntoView {
     let error = form.error("comment").or_else(|| form.message());

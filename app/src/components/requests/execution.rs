@@ -1,4 +1,4 @@
-//! What became of a request: approved and waiting to be claimed, executed, or closed.
+//! Shows the outcome of a request that is approved, running, finished or closed.
 
 use governance::gate::Gate;
 use governance::request::{Basis, Verdict};
@@ -18,18 +18,18 @@ use crate::kit::{Button, Card, CodeBlock, Disclosure, Form, Glyph, LinkButton, V
 use crate::moment::Moment;
 use crate::server_functions::requests::CarryOut;
 
-/// The outcome of a request that is no longer pending.
+/// Describes the state of a request that is no longer pending, and offers the next step.
 #[component]
 pub fn OutcomeCard(
     request: RequestView,
-    /// Who claimed it, if somebody did.
+    /// The name of the claimant, if the request was claimed.
     claimed_by: Option<String>,
-    /// That Countersign gave it up, if it did: see [`executor::given_up`].
+    /// The message to show if Countersign gave up on the execution. See [`executor::given_up_message`].
     #[prop(default = None)]
     given_up: Option<String>,
-    /// Whether the reader may ask for the same again.
+    /// Whether the user can open requests, and so can resubmit this one.
     may_open: bool,
-    /// Whether the reader runs it in the browser, and has to report how that went.
+    /// Whether the user started the run in the browser, and must report its result.
     #[prop(optional)]
     running: bool,
     moment: Moment,
@@ -39,7 +39,7 @@ pub fn OutcomeCard(
     let detail = request.claim.as_ref().map(|claim| claim.detail.clone()).filter(|detail| !detail.is_empty());
     let rejection = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
     let cancellation = request.cancellation.as_ref();
-    // What is quoted is what somebody said, and that Countersign gave up is said already.
+    // Only quote what the claimant reported. If Countersign gave up, the summary already says so.
     let detail = detail.filter(|_| given_up.is_none());
     let handed = given_up.or_else(|| executor::says(&request));
     let by_itself = || match state {
@@ -112,7 +112,7 @@ fn basis(request: &RequestView) -> &'static str {
     }
 }
 
-/// An approved request that nobody has claimed.
+/// Explains how to run an approved, unclaimed request, with a button or a `curl` command if the user can claim it.
 #[component]
 fn Claiming(request: RequestView, moment: Moment) -> impl IntoView {
     let lapses = request.expires_at.map(|at| view! { <p>{rich!(request_run.ready, when = moment.distance(at))}</p> });

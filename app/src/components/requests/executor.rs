@@ -1,4 +1,4 @@
-//! How far the executor of a request has come.
+//! Describes the progress of a request's execution.
 
 use governance::event::EventKind;
 use governance::execution::ExecutionState;
@@ -18,19 +18,19 @@ use crate::moment::Moment;
 use crate::server_functions::requests::ResumeExecution;
 use crate::status::sentence;
 
-/// "executor of project api".
+/// Returns a label such as "executor of project api".
 fn named(executor: &ExecutorRef) -> String {
     t!(request_run.executor_of, owner = visible(&executor.of).0)
 }
 
-/// That Countersign gave a request up, as a sentence, where it failed without a report of its executor; `timeline` is
-/// what happened to it.
+/// Returns a sentence that says Countersign gave up, if the request failed without a report from its executor.
 pub fn given_up(timeline: &[EventView]) -> Option<String> {
     let failed = timeline.iter().rev().find(|event| event.kind == Some(EventKind::RequestFailed))?;
     (!failed.detail["givenUp"].is_null()).then(|| t!(request_run.given_up, event = visible(&failed.sentence).0))
 }
 
-/// What became of a request in the hands of its executor, as a sentence.
+/// Describes the execution's status in one sentence. Returns `None` if the request wasn't handed to an executor, or is
+/// blocked or closed without running.
 pub fn says(request: &RequestView) -> Option<String> {
     let (executor, execution) = (request.executor.as_ref()?, request.execution.as_ref()?);
     let to = named(executor);
@@ -45,7 +45,7 @@ pub fn says(request: &RequestView) -> Option<String> {
     }
 }
 
-/// Who carries a request out, or did, in the tense of its state.
+/// Says who runs or ran the request, in the tense that fits its state.
 pub fn carried_out(request: &RequestView) -> String {
     match &request.executor {
         _ if request.action.executor() == Executor::Countersign => in_tense(request, "Countersign", ""),
@@ -57,7 +57,8 @@ pub fn carried_out(request: &RequestView) -> String {
     }
 }
 
-/// That `who` carries a request out, in the tense of its state; `to` is the executor to which it is handed over.
+/// Builds the sentence for the request's state. `who` names the runner, and `to` names the executor that receives the
+/// request.
 fn in_tense(request: &RequestView, who: &str, to: &str) -> String {
     let by_itself = request.action.executor() == Executor::Countersign;
     let execution = request.execution.as_ref();
@@ -91,13 +92,13 @@ fn in_tense(request: &RequestView, who: &str, to: &str) -> String {
     }
 }
 
-/// After how many milliseconds an open page should look again: what comes of an attempt, and what an executor says
-/// on its way, is no event, so nobody tells the page.
+/// Returns the page's polling interval in milliseconds while an execution is in progress. Attempts and progress reports
+/// aren't events, so they don't trigger live updates.
 pub fn look_again(request: &RequestView) -> Option<&'static str> {
     request.execution.as_ref().is_some_and(|execution| !execution.state.is_final()).then_some("1500")
 }
 
-/// The state with attempts, last answer and deadlines, and the button that lets it try again.
+/// Lists the execution's state, attempts, last response and deadlines, with a button to retry.
 #[component]
 pub fn ExecutionFacts(request: RequestView, moment: Moment) -> impl IntoView {
     let (Some(executor), Some(execution)) = (request.executor.clone(), request.execution.clone()) else {
@@ -107,7 +108,7 @@ pub fn ExecutionFacts(request: RequestView, moment: Moment) -> impl IntoView {
     let ExecutionView { state, attempts, detail, given_up, next_attempt_at, deadline, can_resume, .. } = execution;
     let waits = state == ExecutionState::Sent;
     let next = next_attempt_at.filter(|at| attempts > 0 && *at > moment.now && answer.is_some());
-    // With its own result, what the executor said last is that, which stands above.
+    // The executor's final report is the request's result, which is already shown above.
     let reported = (!detail.is_empty() && (!state.is_final() || given_up.is_some())).then_some(detail);
     let said = if given_up.is_some() { t!(request_run.last_report_term) } else { t!(request_run.reported_term) };
     let answered = if attempts > 0 { t!(request_run.last_answer_term) } else { t!(request_run.blocked_by_term) };

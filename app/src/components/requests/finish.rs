@@ -1,10 +1,11 @@
-//! Who would finish a request.
+//! Suggests approvers whose approvals would complete a request.
 
 use governance::wire::requests::FinishView;
 use leptos::prelude::*;
 use words::view;
 
-/// "Can be completed by: Ana, one of SRE, and one tech-lead." Nothing where nothing is open.
+/// Renders a line such as "Can be completed by: Ana, one of SRE, and one tech-lead." Renders nothing if no approvals
+/// are missing.
 #[component]
 pub fn FinishLine(finish: FinishView) -> impl IntoView {
     let few = if finish.proven { "" } else { t!(request.fewer_could_be_enough) };

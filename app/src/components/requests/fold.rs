@@ -1,24 +1,21 @@
-//! A part of a request that opens when people need it.
+//! A collapsible section of a request's page.
 
 use leptos::prelude::*;
 
 use crate::kit::{Glyph, Icon};
 
-/// A card whose title is always there, and whose content opens with it.
+/// A card whose content expands when the user clicks its title.
 #[component]
 pub fn Fold(
-    /// Its title line.
     title: &'static str,
-    /// Its id.
     #[prop(into, optional)]
     id: String,
-    /// Open from the beginning.
+    /// Whether the card starts expanded.
     #[prop(optional)]
     open: bool,
-    /// Further words in the line, such as how much there is.
+    /// Extra content next to the title, such as a count.
     #[prop(optional_no_strip)]
     more: Option<AnyView>,
-    /// What it opens onto.
     children: Children,
 ) -> impl IntoView {
     let id = (!id.is_empty()).then_some(id);

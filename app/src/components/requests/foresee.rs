@@ -1,4 +1,4 @@
-//! What would come of the request that is being written.
+//! The live preview in the new-request form, which shows whether the request would need approval.
 
 use governance::Action;
 use leptos::prelude::*;
@@ -10,17 +10,17 @@ use crate::kit::{Button, FormAnswer, Glyph, Icon, Size};
 use crate::server_functions::requests::{ForeseeRequest, Foreseen};
 use crate::{Refused, actions};
 
-/// The fields that it depends on: a payload is too large to be sent with each change.
+/// The form fields that the preview needs. The payload is left out, because it's too large to send on every change.
 const FIELDS: &str = "action target.environment target.project target.cluster reason";
 
-/// Shows what would apply, anew whenever a field of the form changes. Without JavaScript a button asks for it.
+/// Shows the policies that would apply, and updates when a field changes. Without JavaScript, a button refreshes it.
 #[component]
 pub fn Foresee(
-    /// The id of the form.
+    /// The form's element id.
     form: &'static str,
-    /// The key of the action that the form names; empty where it names none.
+    /// The key of the selected action, or empty.
     action: String,
-    /// What would come of the form as it is rendered, if it says enough.
+    /// The preview at the time of rendering, if the form has enough values.
     first: Option<Result<Foreseen, Refused>>,
 ) -> impl IntoView {
     view! {
@@ -41,10 +41,10 @@ pub fn Foresee(
     }
 }
 
-/// What the action can be aimed at, and the answer, or what is missing for one.
+/// Shows the action's requirements, followed by the preview or the errors that prevent one.
 #[component]
 pub fn ForeseeAnswer(
-    /// The key of the action.
+    /// The key of the selected action.
     #[prop(optional)]
     action: String,
     answer: Option<Result<Foreseen, Refused>>,
@@ -69,7 +69,7 @@ pub fn ForeseeAnswer(
     view! { {suits(&action, fits)} {answer} }
 }
 
-/// Which targets, unless the chosen one `fits`, and payloads suit an action.
+/// Lists the action's allowed targets unless the selected one is valid, and links to its payload schema if it has one.
 fn suits(key: &str, fits: bool) -> Option<impl IntoView + use<>> {
     let action: Action = key.parse().ok()?;
     let known = actions::known();

@@ -1,4 +1,4 @@
-//! What would come of asking: which policies apply, and who can approve.
+//! The result of a request preview: the policies that would apply and their eligible approvers.
 
 use governance::gate::Gate;
 use leptos::prelude::*;
@@ -10,10 +10,10 @@ use super::visible::visible;
 use crate::kit::{Badge, Disclosure, Glyph, Icon, Notice, Tone};
 use crate::server_functions::requests::{Foreseen, ForeseenPolicy};
 
-/// How many names stand in a list before "and 4 others".
+/// Further approvers are shown only as a count, such as "and 4 others".
 const NAMED: usize = 8;
 
-/// The answer, in words.
+/// Shows whether the request would be blocked, approved at once or need approval, and lists its policies.
 #[component]
 pub fn ForeseenView(foreseen: Foreseen) -> impl IntoView {
     let (tone, title, text) = match (foreseen.gate, foreseen.policies.iter().filter(|policy| !policy.observed).count())
@@ -54,7 +54,7 @@ pub fn ForeseenView(foreseen: Foreseen) -> impl IntoView {
     }
 }
 
-/// What break-glass bypasses: so many policies, and these freezes.
+/// Describes the number of policies and the freezes that break-glass would bypass.
 fn bypasses(policies: usize, said: &[String]) -> String {
     let policies = (policies > 0).then(|| t!(new_request.skipped_policies, count = policies));
     let freezes = (!said.is_empty()).then(|| t!(new_request.skipped_freezes, count = said.len()));

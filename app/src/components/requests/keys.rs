@@ -1,4 +1,4 @@
-//! Keys for people who go through many requests. None of them decides anything, and all can be turned off on the account
+//! Keyboard shortcuts for request lists. No shortcut approves or rejects, and users can turn them off on the account
 //! page (WCAG 2.1.4).
 
 use leptos::prelude::*;
@@ -6,10 +6,9 @@ use words::view;
 
 use crate::kit::{Button, Dialog, Glyph, Script, Variant};
 
-/// The id of the dialog with the keys.
 const HELP: &str = "keys";
 
-/// Each key, and what it does.
+/// Each key with its description.
 const KEYS: [(&str, &str); 7] = [
     ("j", t!(inbox.shortcut_next)),
     ("k", t!(inbox.shortcut_previous)),
@@ -20,10 +19,10 @@ const KEYS: [(&str, &str); 7] = [
     ("?", t!(inbox.shortcut_help)),
 ];
 
-/// The keys of a list of requests, with a button that explains them. A page without it has none.
+/// Enables keyboard shortcuts for a list of requests, and adds a button that opens their help.
 #[component]
 pub fn Keys(
-    /// The id of the list, whose children are the rows.
+    /// The id of the element whose children are the rows.
     list: &'static str,
 ) -> impl IntoView {
     let keys = KEYS.map(|(key, does)| {

@@ -1,4 +1,4 @@
-//! Icons, colours and words of actions, risks and states.
+//! Headlines, icons and badges for a request's action, risk and state.
 
 use governance::action::Definition;
 use governance::letters::capital;
@@ -10,12 +10,11 @@ use words::view;
 use super::visible::visible;
 use crate::kit::{Badge, Glyph, Tone};
 
-/// "Deploy api / production", as in emails about the request.
+/// Returns a headline such as "Deploy api / production", the same as in emails.
 pub fn headline(request: &RequestView) -> String {
     format!("{} {}", request.verb, visible(&request.target.name).0)
 }
 
-/// The icon of an action.
 pub fn action_glyph(action: Action) -> Glyph {
     let icon = Definition::of_built_in(action).map_or("", Definition::icon);
     match icon {
@@ -37,14 +36,14 @@ pub fn action_glyph(action: Action) -> Glyph {
     }
 }
 
-/// How much harm the action can do.
+/// Shows an action's risk level.
 #[component]
 pub fn RiskBadge(
     risk: Risk,
-    /// Beside the title of a page.
+    /// Uses the size that fits next to a page title.
     #[prop(optional)]
     large: bool,
-    /// In a column that says what it is.
+    /// Shows only the level, for a table column that already has a "Risk" heading.
     #[prop(optional)]
     brief: bool,
 ) -> impl IntoView {
@@ -58,7 +57,7 @@ pub fn RiskBadge(
     view! { <Badge tone icon large>{says}</Badge> }
 }
 
-/// The colour and icon of a state.
+/// Returns a state's colour, icon and label.
 pub fn state_mark(state: StateName) -> (Tone, Glyph, &'static str) {
     match state {
         StateName::Pending => (Tone::Accent, Glyph::Clock, t!(request.state_pending)),
@@ -72,14 +71,14 @@ pub fn state_mark(state: StateName) -> (Tone, Glyph, &'static str) {
     }
 }
 
-/// Where a request is in its life.
+/// Shows a request's state.
 #[component]
 pub fn StateBadge(
     state: StateName,
-    /// Beside the title of a page.
+    /// Uses the size that fits next to a page title.
     #[prop(optional)]
     large: bool,
-    /// Without a frame, in lists.
+    /// Omits the border, for use in lists.
     #[prop(optional)]
     plain: bool,
 ) -> impl IntoView {
@@ -87,10 +86,10 @@ pub fn StateBadge(
     view! { <Badge tone icon large plain>{says}</Badge> }
 }
 
-/// Nobody has decided for longer than a day.
+/// Marks a request that has been pending for more than a day.
 #[component]
 pub fn StaleBadge(
-    /// Beside the title of a page.
+    /// Uses the size that fits next to a page title.
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {

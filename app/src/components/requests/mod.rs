@@ -1,4 +1,4 @@
-//! A request in its parts: the line of a list, what is asked, what would change, where it stands.
+//! Components for request lists and for the sections of a request's page.
 
 pub mod ask;
 pub mod blocked;
@@ -32,8 +32,8 @@ pub mod superseded;
 pub mod upcoming;
 pub mod visible;
 
-/// Whether an action is asked for by the form for new requests: binding changes are made where the
-/// binding is, and break-glass sessions have a door of their own.
+/// Returns whether the new-request form offers this action. Binding changes and break-glass sessions have their own
+/// forms.
 pub fn can_ask(action: governance::Action) -> bool {
     !matches!(action, governance::Action::EnvironmentPolicyUpdate | governance::Action::BreakGlassInitiate)
 }

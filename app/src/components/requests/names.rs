@@ -1,4 +1,4 @@
-//! In whose name a delegate decides.
+//! Shows and selects the member on whose behalf a delegate reviews.
 
 use governance::ids::MemberId;
 use governance::wire::Ref;
@@ -10,10 +10,9 @@ use super::visible::visible;
 use crate::form::Filled;
 use crate::kit::{Badge, Choice, Field, Glyph, Select};
 
-/// The form field.
 const FIELD: &str = "onBehalfOf";
 
-/// That the reader can decide only for someone else: "For Ana".
+/// Returns a badge such as "For Ana" if the user can review only on behalf of others.
 pub fn delegate_badge(can: &CanApprove, me: MemberId) -> Option<AnyView> {
     let names: Vec<String> = can.names.iter().map(|name| visible(&name.name).0).collect();
     let only = !names.is_empty() && can.names.iter().all(|name| name.id != me.0);
@@ -23,8 +22,8 @@ pub fn delegate_badge(can: &CanApprove, me: MemberId) -> Option<AnyView> {
     })
 }
 
-/// The part of a review form that says for whom the reader decides: to be chosen where there are several. Nothing where it
-/// can only be the reader.
+/// Returns the review form's "on behalf of" field, or `None` if `names` is empty. The field is a select, unless there
+/// is only one name or the choice is `fixed`.
 pub fn name_field(names: &[Ref], me: MemberId, form: &Filled, fixed: bool) -> Option<AnyView> {
     let first = names.first()?;
     let typed = form.value(FIELD, "");

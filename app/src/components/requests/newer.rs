@@ -1,4 +1,4 @@
-//! Policies that were saved anew since a request was opened.
+//! The notice about policies that have changed since a request was opened.
 
 use governance::StateName;
 use governance::wire::requests::RequestView;
@@ -9,13 +9,11 @@ use crate::form;
 use crate::kit::{Button, Form, Notice, Size, Tone};
 use crate::server_functions::requests::ReevaluateRequest;
 
-/// Says which policies of a pending request have a newer version, and offers to re-evaluate it to whom
-/// may; nothing where none has.
+/// Lists a pending request's policies that have a newer version, with a button to re-evaluate it. Renders nothing if
+/// all policies are current.
 #[component]
 pub fn NewerVersions(
-    /// The request.
     request: RequestView,
-    /// Whether the reader may re-evaluate it.
     may: bool,
 ) -> impl IntoView {
     let newer: Vec<_> = request

@@ -1,4 +1,4 @@
-//! The policies of a request: why each applies, and how far it has come.
+//! Shows why each policy applies to a request, and its approval progress.
 
 use governance::evaluation::{Finding, Rule};
 use governance::letters::capital;
@@ -15,21 +15,21 @@ use super::standing::steps;
 use super::visible::visible;
 use crate::kit::{Badge, EmptyState, Glyph, Icon, Tone, VisuallyHidden};
 
-/// How many names stand in a list before "and 4 more".
+/// Further approvers are shown only as a count, such as "and 4 more".
 const NAMED: usize = 6;
 
-/// Every policy that applies, the observed ones last.
+/// Lists the enforced policies, followed by the policies in test mode.
 #[component]
 pub fn PoliciesCard(
     policies: Vec<PolicyProgress>,
-    /// What would have gated, were it not only observed.
+    /// Policies in test mode, which would have required approval if they were enforced.
     observed: Vec<PolicyProgress>,
-    /// Whether approvals are still asked for.
+    /// Whether the request is still pending.
     pending: bool,
-    /// Whether a break-glass session bypassed them.
+    /// Whether a break-glass session bypassed the policies.
     #[prop(optional)]
     bypassed: bool,
-    /// Who would finish it.
+    /// The approvers whose approvals would complete the request.
     #[prop(optional_no_strip)]
     finish: Option<FinishView>,
 ) -> impl IntoView {
@@ -41,7 +41,7 @@ pub fn PoliciesCard(
         }
         .into_any();
     }
-    // Nobody can approve it as things are, which the policies explain.
+    // Expand the card if a policy can't currently be satisfied, because the card explains why.
     let stuck = |policy: &PolicyProgress| !policy.infeasible.is_empty() || policy.eligible.is_empty();
     let open = pending && policies.iter().any(|policy| !policy.satisfied && stuck(policy));
     let enforced =
@@ -51,13 +51,13 @@ pub fn PoliciesCard(
     view! { <Fold title=t!(request.policies_title) open>{finish} {enforced} {observed}</Fold> }.into_any()
 }
 
-/// One policy that gates.
+/// Shows one enforced policy with its requirements and eligible approvers.
 #[component]
 pub fn PolicyStanding(
     policy: PolicyProgress,
-    /// Whether approvals are still asked for.
+    /// Whether the request is still pending.
     pending: bool,
-    /// Whether a break-glass session bypassed it.
+    /// Whether a break-glass session bypassed the policy.
     #[prop(optional)]
     bypassed: bool,
 ) -> impl IntoView {
@@ -98,7 +98,7 @@ pub fn PolicyStanding(
     }
 }
 
-/// One policy that only watches.
+/// Shows one policy in test mode, and the approvals that it would have required.
 #[component]
 fn ObservedPolicy(policy: PolicyProgress) -> impl IntoView {
     let badge = view! { <Badge icon=Glyph::Eye>{t!(request.test_mode)}</Badge> }.into_any();
@@ -126,7 +126,7 @@ fn head(policy: &PolicyProgress, badge: AnyView) -> impl IntoView + use<> {
     }
 }
 
-/// "Bound to environment api / production. Applies from 18:00 to 09:00 (UTC)."
+/// Explains why a policy applies: "Bound to environment api / production. Applies from 18:00 to 09:00 (UTC)."
 fn why(policy: &PolicyProgress) -> String {
     let place = |binding: &BindingRef| match binding.level {
         Scope::Organization => t!(request.the_organization).to_owned(),
@@ -146,7 +146,7 @@ fn requirement(finding: &Finding, open: bool) -> AnyView {
         (false, true) => ("requirement", Glyph::CircleDashed, t!(request.requirement_missing)),
         (false, false) => ("requirement", Glyph::Circle, t!(request.requirement_not_met)),
     };
-    // "0 of 2 approvals: needs 2 approvals" says it twice.
+    // Drop the redundant second half of "0 of 2 approvals: needs 2 approvals".
     let says = match finding.rule {
         Rule::MinApprovals => finding.says.split(':').next().unwrap_or_default().to_owned(),
         Rule::MinDistinctTeams => capital(finding.says.split(':').next().unwrap_or_default()),
@@ -161,13 +161,13 @@ fn requirement(finding: &Finding, open: bool) -> AnyView {
     .into_any()
 }
 
-/// Who of those who can approve is away, and who can approve for them.
+/// Lists the eligible approvers who are away, and their delegates.
 pub fn absences(away: &[Absence]) -> AnyView {
     let line = |absence: &Absence| view! { <p class="policy-why">{visible(&absence.says()).0}</p> };
     away.iter().map(line).collect_view().into_any()
 }
 
-/// "Ana, Bo or Cy can approve."
+/// Returns a sentence such as "Ana, Bo or Cy can approve."
 fn who(eligible: &[Ref]) -> String {
     let names: Vec<&str> = eligible.iter().map(|member| member.name.as_str()).collect();
     match names.as_slice() {

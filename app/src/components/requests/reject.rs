@@ -1,4 +1,4 @@
-//! Rejecting, with a reason, and its milder alternative: requesting changes.
+//! The form to reject a request with a reason, or to request changes instead.
 
 use leptos::prelude::*;
 use words::view;
@@ -8,20 +8,19 @@ use crate::components::markdown;
 use crate::form::Filled;
 use crate::kit::{Button, Dialog, Field, Glyph, TextArea, Tone, Variant};
 
-/// The id of the dialog that asks for the reason.
 pub const REJECT: &str = "reject";
 
-/// What is rejected.
+/// The request or requests to reject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rejected {
-    /// The request with this number. Changes to it can be requested instead.
+    /// The request with this number. The reviewer can request changes instead.
     One(u64),
-    /// So many requests with one decision.
+    /// This many requests at once.
     Many(usize),
 }
 
 impl Rejected {
-    /// "Reject #48", "Reject all 3 requests".
+    /// Returns a title such as "Reject #48" or "Reject all 3 requests".
     fn title(self) -> String {
         match self {
             Self::One(number) => t!(decision.reject_title, number),
@@ -30,12 +29,13 @@ impl Rejected {
     }
 }
 
-/// Whether a review form came back with a rejection or a request for changes.
+/// Returns whether the form was submitted to reject or to request changes, and was refused.
 pub fn is_rejecting(form: &Filled) -> bool {
     form.refused.is_some() && matches!(form.value("verdict", "").as_str(), "reject" | "changes")
 }
 
-/// The question before a rejection. It is a part of the review form, so that a comment that was typed there goes along.
+/// Asks for the rejection reason. The dialog is inside the review form, so a comment that was already typed is
+/// submitted too.
 #[component]
 pub fn RejectDialog(rejected: Rejected) -> impl IntoView {
     let cancel = view! { <Button closes=REJECT variant=Variant::Ghost>{t!(decision.cancel)}</Button> }.into_any();
@@ -46,10 +46,11 @@ pub fn RejectDialog(rejected: Rejected) -> impl IntoView {
     }
 }
 
-/// The same question in the page, where the form came back with an error: without a script, no dialog opens by itself.
+/// Shows the rejection fields inline after a failed submission, because a dialog can't open by itself without
+/// JavaScript.
 #[component]
 pub fn RejectQuestion(rejected: Rejected, form: Filled) -> impl IntoView {
-    // It leads back to the review with all that was typed.
+    // "Cancel" submits the form, to return to the review with the typed text preserved.
     let cancel =
         view! { <Button name="verdict" value="back" variant=Variant::Ghost>{t!(decision.cancel)}</Button> }.into_any();
     view! {

@@ -1,4 +1,4 @@
-//! Approving and rejecting: one request, or several with one decision.
+//! Forms to approve or reject one request, or several at once.
 
 use governance::ids::{MemberId, RequestId};
 use governance::wire::Ref;
@@ -15,22 +15,21 @@ use crate::kit::{Button, Field, Form, Glyph, Icon, Notice, Script, Size, TextAre
 use crate::server_functions::requests::{ReviewRequest, ReviewRequests, all_typed};
 use crate::session::Ways;
 
-/// All that was typed into a review form that came back.
+/// Returns the reason and the comment of a submitted review form as one text.
 pub fn typed(form: &Filled) -> String {
     all_typed(&form.value("reason", ""), &form.value("comment", ""))
 }
 
-/// What opens after a decision.
+/// The page to open after a decision.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct After {
-    /// The number of the request that is next in the list beside this one.
+    /// The number of the next request in the adjacent list.
     pub next: Option<u64>,
-    /// What the address says of that list: the part after the question mark.
+    /// The list's query string, without the question mark.
     pub list: String,
 }
 
 impl After {
-    /// The fields that send it.
     fn fields(self) -> impl IntoView {
         let Self { next, list } = self;
         view! {
@@ -40,25 +39,21 @@ impl After {
     }
 }
 
-/// The review form of a request. With its script, the decision shows as soon as it is sent. Refused, the form comes back
-/// with what was typed and the reason.
+/// The review form for one request. With JavaScript, it shows the decision as soon as it's submitted. If the review is
+/// refused, the form shows the error and keeps the typed text.
 #[component]
 pub fn ReviewForm(
-    /// The request.
     request: RequestId,
-    /// Its number.
     number: u64,
-    /// The newer request that asks for the same, if there is one.
+    /// The newer request that supersedes this one, if any.
     superseded_by: Option<RequestRef>,
-    /// In whose names the reader can decide, the usual one first; empty where it can only be their own.
+    /// The members on whose behalf the user can review, with the default first. Empty if the user isn't a delegate.
     names: Vec<Ref>,
-    /// The reader.
+    /// The current user.
     me: MemberId,
-    /// The form's state.
     form: Filled,
-    /// What opens after the decision.
     after: After,
-    /// How the reader confirms an approval, if they have to.
+    /// The user's second factors, if approving requires one.
     step_up: Option<Ways>,
 ) -> impl IntoView {
     let (rejected, problem) = (Rejected::One(number), problem(&form));
@@ -101,16 +96,14 @@ pub fn ReviewForm(
     }
 }
 
-/// The review form of several requests. Done, it leads back to them with the result of each.
+/// The review form for several requests. After submitting, the page shows the result for each.
 #[component]
 pub fn ReviewManyForm(
-    /// The requests.
     requests: Vec<RequestId>,
-    /// What was said about those of them that were refused just before.
+    /// The comment from the previous bulk review, prefilled to retry the requests that were refused.
     said: String,
-    /// The form's state.
     form: Filled,
-    /// How the reader confirms an approval, if they have to.
+    /// The user's second factors, if approving requires one.
     step_up: Option<Ways>,
 ) -> impl IntoView {
     let (rejected, problem) = (Rejected::Many(requests.len()), problem(&form));
@@ -151,7 +144,6 @@ pub fn ReviewManyForm(
     }
 }
 
-/// The fields that name several requests.
 fn ids(requests: Vec<RequestId>) -> Vec<impl IntoView + use<>> {
     requests.into_iter().map(|id| view! { <input type="hidden" name="requests[]" value=id.to_string() /> }).collect()
 }
@@ -161,7 +153,7 @@ fn ReviewScript() -> impl IntoView {
     view! { <Script name="review-form.js" text=include_str!("../../../../public/review-form.js") /> }
 }
 
-/// What the script shows while a decision is on its way.
+/// Renders the template that the script shows while a decision is being submitted.
 pub(super) fn sent(verdict: &'static str, glyph: Glyph, tone: Tone, says: &'static str) -> impl IntoView {
     view! {
         <template data-verdict=verdict>
@@ -173,7 +165,7 @@ pub(super) fn sent(verdict: &'static str, glyph: Glyph, tone: Tone, says: &'stat
     }
 }
 
-/// Why nothing was recorded; nothing where the reader only went back.
+/// Shows why the review was refused. Returns `None` if there is no error, such as after "Cancel".
 fn problem(form: &Filled) -> Option<impl IntoView + use<>> {
     let refused = form.refused.clone().filter(|refused| !refused.message.is_empty())?;
     let says = refused.errors.get("requests").cloned().unwrap_or(refused.message);

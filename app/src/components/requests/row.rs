@@ -1,4 +1,4 @@
-//! One request in a list: why, then what, where, who and when; how far it is, and whether the reader decides.
+//! One row of a request list, with the reason, action, target, requester, progress and the user's eligibility.
 
 use chrono::TimeDelta;
 use governance::ids::MemberId;
@@ -19,27 +19,26 @@ use crate::components::plain_text::one_line;
 use crate::kit::{Badge, Glyph, Icon, Tone};
 use crate::moment::Moment;
 
-/// How long before its end a request says so.
+/// A row shows the expiry time if it's within this period.
 const SOON: TimeDelta = TimeDelta::hours(24);
 
-/// The line of a request.
 #[component]
 pub fn RequestRow(
     request: RequestView,
-    /// The reader.
+    /// The current user.
     me: MemberId,
     moment: Moment,
-    /// Has a place for a check box, by which what the reader can approve is chosen for a review of several
-    /// requests. For lists with a [`Selection`](super::selection::Selection).
+    /// Adds a checkbox column to select requests for a bulk review. The list must have a
+    /// [`BulkSelectionForm`](super::selection::BulkSelectionForm).
     #[prop(optional)]
     choose: bool,
-    /// All requests of the list need the reader, so that no line has to say it.
+    /// Whether the user can approve every request in the list, so rows omit that badge.
     #[prop(optional)]
     needed: bool,
-    /// All requests of the list are the reader's own, so that no line has to say it.
+    /// Whether the user opened every request in the list, so rows omit that badge.
     #[prop(optional)]
     own: bool,
-    /// Its page; in a list with filters, the one that keeps them.
+    /// Overrides the link to the request's page, for example to preserve the list's filters.
     #[prop(into, optional)]
     href: String,
 ) -> impl IntoView {
@@ -56,7 +55,7 @@ pub fn RequestRow(
     let href = if href.is_empty() { format!("/approvals/{}", request.id) } else { href };
     let reason = one_line(&request.reason);
     let what = view! { {format!("{} ", request.verb)} <TargetName target=request.target.clone() /> };
-    // The reason tells most. Without one, the action takes its place.
+    // The reason is the most informative title. Fall back to the action if there is none.
     let (title, what) = if reason.is_empty() {
         (what.into_any(), None)
     } else {
@@ -101,12 +100,12 @@ pub fn RequestRow(
     }
 }
 
-/// What a request is aimed at. The environment, which matters most, stands out.
+/// Shows a request's target, with the environment emphasized.
 #[component]
 pub fn TargetName(target: TargetView) -> impl IntoView {
     let name = visible(&target.name).0;
     let environment = target.environment.as_ref().map(|name| visible(name).0);
-    // The name is the one of the time when the request was opened; the environment may have another by now.
+    // The target's name dates from when the request was opened. The environment might have been renamed since.
     let parts = environment.and_then(|environment| {
         let (project, rest) = name.split_once(" / ")?;
         let after = rest.strip_prefix(environment.as_str())?;
@@ -123,8 +122,8 @@ pub fn TargetName(target: TargetView) -> impl IntoView {
     }
 }
 
-/// The check box of what the reader can approve; an empty place otherwise. Its attributes say what a review
-/// of it would be about, so that only what is alike is chosen together.
+/// Renders a checkbox if the user can approve the request, or else a placeholder. Its data attributes let the script
+/// restrict a selection to the same action and payload.
 fn chooser(request: &RequestView) -> AnyView {
     if !request.can_approve.eligible {
         return view! { <span></span> }.into_any();
@@ -146,14 +145,14 @@ fn chooser(request: &RequestView) -> AnyView {
     .into_any()
 }
 
-/// That its time is nearly over.
+/// Shows the expiry time if the request expires soon.
 fn soon(request: &RequestView, moment: Moment) -> Option<impl IntoView + use<>> {
     let ends = request.expires_at.filter(|ends| *ends - moment.now <= SOON)?;
     let what = if request.state == StateName::Approved { t!(inbox.approval_expires) } else { t!(inbox.expires) };
     Some(view! { <span class="row-soon">{what} {moment.distance(ends)}</span> })
 }
 
-/// The mark of a pending request: what the reader may do, or why not.
+/// Shows whether the user can approve a pending request, or why not.
 fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
     if request.can_approve.eligible {
         return view! { <Badge plain=true tone=Tone::Accent icon=Glyph::CircleCheck>{t!(inbox.can_approve)}</Badge> }
@@ -167,7 +166,7 @@ fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
         None => (Tone::Neutral, Glyph::Lock, t!(inbox.not_an_approver)),
     };
     let why = request.can_approve.reason.clone().unwrap_or_default();
-    // What opens by a tap, a key or a click: a title would be for those with a mouse alone.
+    // Use `<details>`, because a `title` tooltip only works with a mouse.
     view! {
         <details class="row-why">
             <summary>
@@ -181,7 +180,7 @@ fn can_approve(request: &RequestView, me: MemberId) -> AnyView {
     .into_any()
 }
 
-/// The mark of a decided request: its state, and since when.
+/// Shows a decided request's state and the time at which it entered that state.
 fn decided(request: &RequestView, moment: Moment) -> AnyView {
     view! {
         <StateBadge state=request.state plain=true />

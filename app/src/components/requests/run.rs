@@ -1,4 +1,4 @@
-//! Running in person what was requested in the browser.
+//! Forms for a requester who runs an approved request manually.
 
 use governance::Action;
 use governance::action::Definition;
@@ -10,7 +10,7 @@ use crate::form;
 use crate::kit::{Button, Field, Form, Glyph, TextArea, Variant};
 use crate::server_functions::requests::{FinishRun, StartRun};
 
-/// Starts an approved request.
+/// A button that claims an approved request and starts its run.
 #[component]
 pub fn StartForm(request: RequestId, action: Action) -> impl IntoView {
     view! {
@@ -21,7 +21,7 @@ pub fn StartForm(request: RequestId, action: Action) -> impl IntoView {
     }
 }
 
-/// Asks the person who started a request how it went.
+/// Asks the person who started a run to report success or failure.
 #[component]
 pub fn ReportForm(request: RequestId, claim: ClaimId) -> impl IntoView {
     let form = form::of::<FinishRun>();

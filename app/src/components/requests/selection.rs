@@ -1,4 +1,4 @@
-//! Choosing several requests of a list, to review them together.
+//! Selecting several requests in a list for a bulk review.
 
 use governance::request::TOGETHER_MOST;
 use leptos::prelude::*;
@@ -6,14 +6,14 @@ use words::view;
 
 use crate::kit::{Button, Script, Variant};
 
-/// The id of the form, to which the check boxes of the list belong.
+/// The list's checkboxes refer to the form by this id.
 pub const SELECTION: &str = "selection";
 
-/// The form that leads to the review of what is chosen; `style/` shows it while something is. With its script it counts,
-/// and what can't be decided together with the first request can't be chosen.
+/// The form that opens the bulk review. CSS shows it while a request is selected. With JavaScript, it shows a count and
+/// disables requests that can't be reviewed together with the first selected one.
 #[component]
 pub fn Selection(
-    /// The id of the list, whose children are the rows.
+    /// The id of the element whose children are the rows.
     list: &'static str,
 ) -> impl IntoView {
     view! {

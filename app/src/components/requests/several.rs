@@ -1,4 +1,4 @@
-//! Several requests that are decided together.
+//! Components of the bulk review page.
 
 use governance::Risk;
 use governance::request::{Difference, Verdict};
@@ -13,18 +13,18 @@ use crate::form::Reviewed;
 use crate::kit::{Badge, Card, Glyph, Icon, Notice, Tone};
 use crate::moment::Moment;
 
-/// How many digits of a digest tell it from the others on a page.
+/// The length of a shortened digest, which is enough to distinguish the digests on a page.
 const DIGITS: usize = "sha256:".len() + 12;
 
-/// One of several requests: what is aimed at, who asks and why.
+/// Shows one request of a bulk review, with its target, requester and reason.
 #[component]
 pub fn RequestItem(
     request: RequestView,
     moment: Moment,
-    /// With its payload's digest, where payloads differ.
+    /// Whether to show the payload's digest, which is useful if the payloads differ.
     #[prop(optional)]
     digest: bool,
-    /// What is to be said of it.
+    /// A badge or message at the end of the row.
     #[prop(optional_no_strip)]
     mark: Option<AnyView>,
 ) -> impl IntoView {
@@ -56,11 +56,11 @@ pub fn RequestItem(
     }
 }
 
-/// That they may not be decided together: which differ from the first, and how.
+/// Explains that the requests can't be reviewed together, and lists how they differ from the first.
 #[component]
 pub fn DifferNotice(
     requests: Vec<RequestView>,
-    /// By the places of those that differ.
+    /// The index in `requests` of each request that differs, with the difference.
     differ: Vec<(usize, Difference)>,
 ) -> impl IntoView {
     let first = requests.first().map(|request| request.number).unwrap_or_default();
@@ -85,7 +85,7 @@ pub fn DifferNotice(
     }
 }
 
-/// What came of a decision that was just taken, for each of them.
+/// Shows the result of a bulk review for each request.
 #[component]
 pub fn ResultsCard(requests: Vec<RequestView>, reviewed: Reviewed, moment: Moment) -> impl IntoView {
     let (done, refused) = (reviewed.recorded.len(), reviewed.refused.len());

@@ -1,4 +1,4 @@
-//! A pipeline that no longer waits for its request.
+//! The notice that a pipeline seems to have stopped waiting for its request.
 
 use governance::Timestamp;
 use leptos::prelude::*;
@@ -7,10 +7,10 @@ use words::view;
 use crate::kit::{Glyph, Notice, Tone};
 use crate::moment::Moment;
 
-/// Says that the pipeline that opened a request has been silent, so that no one approves what won't run.
+/// Warns that the requesting pipeline has been inactive, so that no one approves a request that won't run.
 #[component]
 pub fn SilentPipeline(
-    /// When its API token was last used.
+    /// The time at which the pipeline's API token was last used.
     since: Timestamp,
     moment: Moment,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! What to do about a request that waits for too long.
+//! Next steps for a request that has been pending too long.
 
 use governance::wire::requests::RequestView;
 use leptos::prelude::*;
@@ -12,12 +12,11 @@ use crate::moment::Moment;
 use crate::refused::sentence;
 use crate::server_functions::requests::NudgeRequest;
 
-/// The next steps for whom a stale request is up to: nudge who can finish it, or cancel it and ask again. Nothing for
-/// others, and where it is not stale.
+/// Offers to nudge the approvers, or to cancel and resubmit. Renders nothing unless the request is stale and the user
+/// is responsible for it.
 #[component]
 pub fn StaleCard(
     request: RequestView,
-    /// Whether the reader may open requests.
     may_open: bool,
     moment: Moment,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! How far a request has come, on one line.
+//! A one-line summary of a request's approval progress.
 
 use governance::evaluation::Need;
 use governance::policy::approvals::NeededApprovals;
@@ -12,20 +12,21 @@ use words::view;
 use super::visible::visible;
 use crate::kit::{Glyph, Icon, Progress, VisuallyHidden};
 
-/// Progress of the policy that is furthest from being satisfied, with more people where others need different ones, and
-/// what all of them still need.
+/// The progress of the policy that is furthest from satisfied, and the approvals that all policies still need. `total`
+/// is higher if other policies need different approvers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Standing {
     pub done: u32,
     pub total: u32,
-    /// "needs 1 approval from SRE", of several policies each by its name; empty when nothing is missing.
+    /// The missing approvals, such as "needs 1 approval from SRE". Names each policy if there are several. Empty if
+    /// nothing is missing.
     pub needs: String,
-    /// The same for all policies together, on one line: "needs 2 more: SRE and security".
+    /// A shorter form of `needs` that merges all policies: "needs 2 more: SRE and security".
     pub brief: String,
 }
 
 impl Standing {
-    /// Where a request stands; `None` where no policy gates it.
+    /// Returns `None` if no enforced policy applies to the request.
     pub fn of(request: &RequestView) -> Option<Self> {
         let distance = |policy: &PolicyProgress| {
             let (done, total) = steps(policy);
@@ -43,8 +44,8 @@ impl Standing {
     }
 }
 
-/// How many people must still approve at the least, where several policies wait: those that have no approver in common
-/// need different people.
+/// Returns a lower bound on the approvers still needed, or 0 if fewer than two policies are unsatisfied. Policies with
+/// no eligible approver in common need different people.
 fn people(policies: &[PolicyProgress]) -> u32 {
     let left = |policy: &PolicyProgress| {
         let (done, total) = steps(policy);
@@ -66,7 +67,7 @@ fn people(policies: &[PolicyProgress]) -> u32 {
     people
 }
 
-/// What policies still need, together where it is the same.
+/// Describes the missing approvals, merging policies that need the same.
 fn needs(policies: &[PolicyProgress]) -> String {
     let all = Need::all(policies.iter().map(|policy| (policy.name.as_str(), policy.missing.first().cloned())));
     match Need::in_words(&all).as_slice() {
@@ -77,8 +78,8 @@ fn needs(policies: &[PolicyProgress]) -> String {
     }
 }
 
-/// How many approvals a policy has, and of how many. Enough approvals from the wrong people leave at least
-/// one to go.
+/// Returns a policy's current and required number of approvals. An unsatisfied policy always needs at least one more,
+/// even if it has enough approvals from the wrong people.
 pub fn steps(policy: &PolicyProgress) -> (u32, u32) {
     let given = u32::try_from(policy.approvals).unwrap_or(u32::MAX);
     if policy.satisfied {
@@ -87,7 +88,7 @@ pub fn steps(policy: &PolicyProgress) -> (u32, u32) {
     (given, policy.required.max(given.saturating_add(1)))
 }
 
-/// Segments and words: "1 of 2 · needs 1 more from SRE".
+/// A progress bar with text, such as "1 of 2 · needs 1 more from SRE".
 #[component]
 pub fn StandingLine(standing: Standing) -> impl IntoView {
     let Standing { done, total, brief, .. } = standing;
@@ -100,7 +101,7 @@ pub fn StandingLine(standing: Standing) -> impl IntoView {
     }
 }
 
-/// Where a pending request stands: "1 of 2 approvals · Bo ✓ · needs 1 more from SRE". Its policies say it one by one.
+/// Summarizes a pending request's approvals across all policies: "1 of 2 approvals · Bo ✓ · needs 1 more from SRE".
 #[component]
 pub fn ApprovalsLine(request: RequestView) -> impl IntoView {
     let approved = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);

@@ -1,4 +1,4 @@
-//! A newer request that asks for the same.
+//! Badge and notices for a request that a newer request supersedes.
 
 use governance::wire::requests::RequestRef;
 use leptos::prelude::*;
@@ -6,23 +6,21 @@ use words::view;
 
 use crate::kit::{Badge, Checkbox, Glyph, Notice, Tone};
 
-/// A newer request asks for the same.
 #[component]
 pub fn SupersededBadge(
-    /// Beside the title of a page.
+    /// Uses the size that fits next to a page title.
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
     view! { <Badge tone=Tone::Warn icon=Glyph::Layers large>{t!(request.superseded)}</Badge> }
 }
 
-/// What stands in a form that approves an older request: the newer one, and the word that the older is meant all
-/// the same. Nothing where there is no newer one.
+/// Links to the newer request in a review form, with a checkbox to approve the older request anyway. Renders nothing if
+/// there is no newer request.
 #[component]
 pub fn SupersededChoice(
     /// The number of the older request.
     number: u64,
-    /// The newer one.
     newer: Option<RequestRef>,
 ) -> impl IntoView {
     newer.map(|newer| {
@@ -36,10 +34,9 @@ pub fn SupersededChoice(
     })
 }
 
-/// On the page of a superseded request that the reader doesn't decide: which one supersedes it.
+/// Links to the newer request, for users who can't review the superseded one.
 #[component]
 pub fn SupersededNotice(
-    /// The newer one.
     newer: RequestRef,
 ) -> impl IntoView {
     view! { <Notice tone=Tone::Warn icon=Glyph::Layers>{replaced_by(&newer)}</Notice> }

@@ -1,11 +1,11 @@
-//! Who is told next that a request waits.
+//! Shows a pending request's next reminder or escalation.
 
 use governance::wire::requests::UpcomingView;
 use leptos::prelude::*;
 
 use crate::moment::Moment;
 
-/// "The next reminder comes in 2 hours", or which team is told when, in small text.
+/// A small line with the time of the next reminder, or with the team and time of the escalation.
 #[component]
 pub fn UpcomingLine(upcoming: UpcomingView, moment: Moment) -> impl IntoView {
     let says = upcoming

@@ -1,23 +1,24 @@
-//! Text that shows everything that is in it.
+//! Reveals invisible and deceptive characters in text.
 //!
-//! A payload is approved by being read, so nothing in it can hide or turn the order of what is read
-//! (CVE-2021-42574 does so with direction marks). What deceives is written as its code. Codes by which programs
-//! colour their output are no text: they are left out, or drawn.
+//! Approvers decide by reading a payload, so nothing in it must be able to hide or reorder text, as direction marks do
+//! in CVE-2021-42574. Deceptive characters are shown as their code points. ANSI colour codes are removed or rendered as
+//! colours.
 
 use std::ops::Range;
 
 use governance::terminal::{self, Ink};
 use governance::visible::deceiving;
 
-/// A place in a text that is not drawn as it stands.
+/// An ANSI colour code or a hidden character in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sign {
     pub range: Range<usize>,
-    /// How the text is drawn from here on; `None` for a character that is written as its code.
+    /// The text style after a colour code, or `None` for a hidden character.
     pub ink: Option<Ink>,
 }
 
-/// The signs of a text, in order. `ink` is how it is drawn at its beginning, and then at its end.
+/// Finds colour codes and hidden characters, in order. `ink` is the style at the start, and is updated to the style at
+/// the end.
 pub fn signs(text: &str, ink: &mut Ink) -> Vec<Sign> {
     let mut signs: Vec<Sign> = Vec::new();
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~' | b'\n' | b'\t')) {
@@ -27,14 +28,14 @@ pub fn signs(text: &str, ink: &mut Ink) -> Vec<Sign> {
     for (at, c) in text.char_indices() {
         let hidden = deceiving.next_if_eq(&at).is_some() || (c.is_control() && !matches!(c, '\n' | '\t'));
         let rest = &text[at..];
-        // A line break of two characters is one break.
+        // The `\r` of a CRLF line break isn't a hidden character.
         if !hidden || rest.starts_with("\r\n") {
             continue;
         }
         let code = terminal::code(rest).map(|length| at..at + length);
         let next = code.as_ref().map(|code| ink.after(&text[code.clone()]));
         let (range, next) = match (code, next) {
-            // Where it colours nothing, a code within a word only makes another word of it.
+            // Reveal a colour code that has no effect and is inside a word, because it only disguises the word.
             (Some(code), Some(next)) if next != *ink || !within_word(text, &code) => (code, Some(next)),
             _ => (at..at + c.len_utf8(), None),
         };
@@ -49,18 +50,17 @@ fn within_word(text: &str, range: &Range<usize>) -> bool {
     text[..range.start].ends_with(letter) && text[range.end..].starts_with(letter)
 }
 
-/// A hidden character as it is written instead.
+/// Formats a character as its code point, such as `⟨U+202E⟩`.
 pub fn code(c: char) -> String {
     format!("⟨U+{:04X}⟩", u32::from(c))
 }
 
-/// How many characters of a text would be hidden.
 pub fn hidden(text: &str) -> usize {
     signs(text, &mut Ink::default()).iter().filter(|sign| sign.ink.is_none()).count()
 }
 
-/// The text with every hidden character written as its code, and how many there were. Colours are left out, and a
-/// line break of two characters becomes one.
+/// Replaces hidden characters with their code points, and returns the text and the number replaced. Also removes colour
+/// codes and converts CRLF to LF.
 pub fn visible(text: &str) -> (String, usize) {
     let mut shown = String::with_capacity(text.len());
     let (mut at, mut hidden) = (0, 0);

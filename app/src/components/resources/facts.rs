@@ -1,11 +1,11 @@
-//! What a resource is, and what belongs to it.
+//! The card with a resource's properties and related resources.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Card, Chip, Fact, Facts, Glyph};
 
-/// Another resource that belongs to this one: its name, its page, and whether it is frozen.
+/// A link to a related resource, such as one of a project's environments.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sight {
     pub name: String,
@@ -14,14 +14,14 @@ pub struct Sight {
     pub frozen: bool,
 }
 
-/// Terms with the resources that stand under each, and the way to the settings.
+/// Lists a resource's properties and related resources, with a link to its settings.
 #[component]
 pub fn ResourceFacts(
-    /// What belongs to it: "Environments", "Hosted by".
+    /// Related resources, grouped under labels such as "Environments" or "Hosted by".
     related: Vec<(&'static str, Vec<Sight>)>,
-    /// Plain facts.
+    /// Labels with text values.
     plain: Vec<(&'static str, String)>,
-    /// Where it is changed.
+    /// The path of the resource's settings page.
     settings: String,
 ) -> impl IntoView {
     let plain: Vec<_> = plain.into_iter().map(|(term, says)| view! { <Fact term>{says}</Fact> }).collect();

@@ -1,4 +1,4 @@
-//! The bindings of one level that apply to a resource.
+//! Shows the policies that apply to a resource from one scope.
 
 use governance::Scope;
 use governance::policy::protects::every_action_but;
@@ -12,24 +12,23 @@ use crate::components::policies::scope::{capital, glyph, title};
 use crate::components::policies::{BindingChanges, InfeasibleLine, ModeBadge};
 use crate::kit::Icon;
 
-/// A place at which the resource stands, with what is bound there.
+/// A resource or one of its parents, with the policies that are bound to it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Level {
     pub scope: Scope,
-    /// The name of the place.
+    /// The name of the resource at this scope.
     pub name: String,
-    /// Its own page; none where that is this page.
+    /// The link to that resource's page, or `None` if it's the current page.
     pub href: Option<String>,
-    /// The bindings there with their policies, by name.
+    /// The bindings with their policies, sorted by name.
     pub bound: Vec<(BindingView, PolicyView)>,
 }
 
-/// One level: its policies, what each needs and when it applies.
+/// Lists the policies that are bound at one scope, with their quorum and conditions.
 #[component]
 pub fn LevelCard(
-    /// The level.
     level: Level,
-    /// The page that forms come back to, where the reader may change the bindings of this level here.
+    /// The page to return to after a change. `None` makes the bindings read-only.
     #[prop(optional_no_strip)]
     next: Option<String>,
 ) -> impl IntoView {

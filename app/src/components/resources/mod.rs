@@ -1,4 +1,4 @@
-//! What gates a resource.
+//! Components of a resource's page, which lists the policies that apply to it.
 
 mod facts;
 mod level;

@@ -1,4 +1,4 @@
-//! The other names of a project, an environment or a cluster.
+//! The field for the aliases ("Other names") of a project, environment or cluster.
 
 use leptos::prelude::*;
 use words::view;
@@ -10,12 +10,12 @@ use crate::kit::{Field, TextArea};
 #[component]
 pub fn AliasesField(
     form: Typed,
-    /// The stored names.
+    /// The stored aliases.
     aliases: Vec<String>,
-    /// Stands before the id of the control, where the page has a field `aliases` already.
+    /// A prefix for the element id, for pages with more than one `aliases` field.
     #[prop(into, optional)]
     prefix: String,
-    /// An example.
+    /// The placeholder text.
     example: &'static str,
 ) -> impl IntoView {
     let value = form.value("aliases", &aliases.join("\n"));

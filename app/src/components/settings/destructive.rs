@@ -1,11 +1,11 @@
-//! The place of a destructive step: what it does, and the question before it.
+//! Cards and confirmation dialogs for destructive operations.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Button, Card, Dialog, Form, Glyph, Variant};
 
-/// Says what a destructive step does, beside the button or link that starts it.
+/// Describes a destructive operation, next to the button or link that starts it.
 #[component]
 pub fn DangerCard(#[prop(into)] title: String, #[prop(into)] text: String, children: Children) -> impl IntoView {
     view! {
@@ -18,30 +18,30 @@ pub fn DangerCard(#[prop(into)] title: String, #[prop(into)] text: String, child
     }
 }
 
-/// A card whose button asks first; the answer posts the id of the thing.
+/// A card whose button opens a confirmation dialog. Confirming posts `target` as the `id` field.
 #[component]
 pub fn Destructive(
-    /// The id of the dialog.
+    /// The dialog's element id.
     #[prop(into)]
     id: String,
-    /// What is done: "Delete team".
+    /// The operation's name, such as "Delete team".
     #[prop(into)]
     title: String,
-    /// What goes and what stays.
+    /// A description of the consequences.
     #[prop(into)]
     text: String,
-    /// The question, which names the thing.
+    /// The dialog's title, which names the affected item.
     #[prop(into)]
     question: String,
-    /// Where the form posts to.
+    /// The URL that the form posts to.
     action: &'static str,
-    /// The thing.
+    /// The id of the affected item.
     #[prop(into)]
     target: String,
     /// The button's icon.
     #[prop(default = Glyph::Trash2)]
     icon: Glyph,
-    /// Fields of the form.
+    /// Additional form fields.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

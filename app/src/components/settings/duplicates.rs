@@ -1,4 +1,4 @@
-//! Members who are the same person as another member.
+//! Components for duplicate members, which are additional member records of the same person.
 
 use governance::wire::directory::MemberView;
 use leptos::prelude::*;
@@ -9,7 +9,7 @@ use crate::form::{self, Typed};
 use crate::kit::{Button, Card, ErrorSummary, Form, Notice, Tone, Variant};
 use crate::server_functions::members::{KeepMember, SeparateMember};
 
-/// Lists the duplicates who are still active.
+/// A warning that lists the active duplicates.
 #[component]
 pub fn DuplicatesNotice(duplicates: Vec<MemberView>) -> impl IntoView {
     let title = t!(members.duplicates_title, count = duplicates.len());
@@ -30,13 +30,14 @@ pub fn DuplicatesNotice(duplicates: Vec<MemberView>) -> impl IntoView {
     })
 }
 
-/// Says whose duplicate a member is, and lets an admin keep this one instead, or tell the two apart.
+/// Names the member that this member duplicates. An admin can keep this member instead, or mark the two as different
+/// people.
 #[component]
 pub fn DuplicateCard(
     id: String,
-    /// The member who counts in this one's place.
+    /// The member that currently counts instead of the duplicate.
     counted: MemberView,
-    /// Whether the reader manages members.
+    /// Whether the user can manage members.
     can_keep: bool,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<KeepMember>());

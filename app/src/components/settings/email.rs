@@ -1,4 +1,4 @@
-//! How mail stands.
+//! The status of outgoing email, and the list of failed emails.
 
 use leptos::prelude::*;
 use messages::mail::Occasion;
@@ -11,11 +11,11 @@ use crate::moment::Moment;
 use crate::server_functions::email::{RetryMails, TestMail};
 use crate::status::sentence;
 
-/// The sender and the numbers, with the button that sends a test.
+/// Shows the sender and the counts of sent, waiting and failed emails, with a button to send a test.
 #[component]
 pub fn MailStatus(
     overview: Overview,
-    /// The sender.
+    /// The sender's address.
     from: String,
 ) -> impl IntoView {
     let test = view! {
@@ -40,7 +40,7 @@ pub fn MailStatus(
     }
 }
 
-/// What did not arrive, or not yet, with the buttons that send it again.
+/// Lists emails that failed or are being retried, with buttons to resend the failed ones.
 #[component]
 pub fn FailedMails(failures: Vec<FailedMail>, moment: Moment) -> impl IntoView {
     let given_up = failures.iter().any(|mail| mail.given_up);
@@ -106,7 +106,7 @@ fn FailedRow(mail: FailedMail, moment: Moment) -> impl IntoView {
     }
 }
 
-/// What a mail is for, in a few words.
+/// Returns a short label for an email's purpose.
 fn title(occasion: Occasion) -> &'static str {
     match occasion {
         Occasion::News(kind) => kind.title(),

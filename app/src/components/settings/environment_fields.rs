@@ -1,4 +1,4 @@
-//! The fields of an environment.
+//! The form fields of an environment.
 
 use governance::labels::{Labels, texts};
 use governance::wire::directory::ClusterView;
@@ -9,7 +9,7 @@ use super::{AliasesField, LabelsField};
 use crate::form::Typed;
 use crate::kit::{Choice, Field, FormRow, Select, TextInput};
 
-/// What its fields are called.
+/// Field names and labels, for the error summary.
 pub const ENVIRONMENT_LABELS: [(&str, &str); 4] = [
     ("name", t!(environments.name)),
     ("cluster", t!(environments.cluster)),
@@ -17,29 +17,29 @@ pub const ENVIRONMENT_LABELS: [(&str, &str); 4] = [
     ("aliases", t!(settings.aliases)),
 ];
 
-/// An environment: its name, the cluster that hosts it, its labels and its other names.
+/// Fields for an environment's name, hosting cluster, labels and aliases.
 #[component]
 pub fn EnvironmentFields(
     form: Typed,
     /// The stored name.
     #[prop(into, optional)]
     name: String,
-    /// The stored other names.
+    /// The stored aliases.
     #[prop(optional)]
     aliases: Vec<String>,
     /// The stored labels.
     #[prop(optional)]
     labels: Labels,
-    /// The labels that it has from its cluster.
+    /// The labels inherited from the cluster.
     #[prop(optional)]
     inherited: Labels,
     /// The id of the stored cluster.
     #[prop(into, optional)]
     cluster: String,
-    /// Stands before the ids of the controls, where the page has a field `name` already.
+    /// A prefix for the element ids, for pages that already have a `name` field.
     #[prop(into, optional)]
     prefix: String,
-    /// Every cluster.
+    /// All clusters of the organization.
     clusters: Vec<ClusterView>,
 ) -> impl IntoView {
     let no_cluster = clusters.is_empty();

@@ -1,4 +1,4 @@
-//! The environments of a project.
+//! Lists a project's environments, with a form to add one.
 
 use governance::wire::directory::{ClusterView, EnvironmentView, ProjectView};
 use leptos::prelude::*;
@@ -11,10 +11,10 @@ use crate::kit::{
 };
 use crate::server_functions::environments::CreateEnvironment;
 
-/// What the ids of the fields of a new environment begin with.
+/// The prefix for element ids in the new-environment form.
 const NEW: &str = "new-";
 
-/// Environments by name, with their freeze.
+/// Shows environments as chips, and marks the frozen ones.
 #[component]
 pub fn EnvironmentChips(environments: Vec<EnvironmentView>) -> impl IntoView {
     if environments.is_empty() {
@@ -33,18 +33,18 @@ pub fn EnvironmentChips(environments: Vec<EnvironmentView>) -> impl IntoView {
     view! { <div class="chips">{chips}</div> }.into_any()
 }
 
-/// The environments of a project, and the form for a new one.
+/// A table of the project's environments, with a form to add one.
 #[component]
 pub fn EnvironmentsCard(
     project: ProjectView,
-    /// What could host a new one.
+    /// The clusters that can host a new environment.
     clusters: Vec<ClusterView>,
-    /// Whether the reader may add one.
+    /// Whether the user can add an environment.
     may: bool,
 ) -> impl IntoView {
     let rows: Vec<_> =
         project.environments.into_iter().map(|environment| view! { <EnvironmentRow environment /> }).collect();
-    // Most projects have two at least.
+    // Most projects have at least two environments, so expand the form until then.
     let next = rows.len() < 2;
     let list = if rows.is_empty() {
         view! {
@@ -96,13 +96,13 @@ fn EnvironmentRow(environment: EnvironmentView) -> impl IntoView {
     }
 }
 
-/// The form for a new environment; open from the beginning where it is the next step, or was refused.
+/// The form to add an environment. Starts expanded if `expanded` is set or the last submission was refused.
 #[component]
 fn NewEnvironment(project: String, clusters: Vec<ClusterView>, next: bool) -> impl IntoView {
     let form = Typed::new(form::of::<CreateEnvironment>());
     let open = next || form.is_refused();
     let problems = form.problems(&ENVIRONMENT_LABELS);
-    // The ids of the fields here, since the project has a name and other names, too.
+    // Prefix the field ids, because the project's form on the same page also has a name and aliases.
     let here = |field: String| if field.is_empty() { field } else { format!("{NEW}{field}") };
     let problems: Vec<_> = problems.into_iter().map(|(field, says)| (here(field), says)).collect();
     view! {

@@ -8,7 +8,7 @@ use crate::form::{self, Typed};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Field, Form, Glyph, TextInput, Variant};
 use crate::server_functions::members::EraseMember;
 
-/// The form that does it, for owners. It can't be undone, so it asks for the name.
+/// The erasure form, for owners. Erasure can't be undone, so the user must type the member's name.
 #[component]
 pub fn EraseCard(member: MemberView) -> impl IntoView {
     let form = Typed::new(form::of::<EraseMember>());

@@ -1,4 +1,4 @@
-//! The fields of the settings forms, for what is new and for what is changed.
+//! Form fields that are shared by the create and edit forms in the settings.
 
 use governance::Permission;
 use governance::wire::Ref;
@@ -10,14 +10,14 @@ use super::{AliasesField, LabelsField, permissions_in_words};
 use crate::form::Typed;
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, Script, TextInput};
 
-/// A team: its name and who is in it.
+/// Fields for a team's name and members.
 #[component]
 pub fn TeamFields(
     form: Typed,
     /// The stored values.
     #[prop(optional)]
     stored: TeamBody,
-    /// Everyone; whoever is not active is offered only while in the team.
+    /// All members. Deactivated members are offered only if they are already in the team.
     members: Vec<MemberView>,
 ) -> impl IntoView {
     let choices = members
@@ -45,14 +45,14 @@ pub fn TeamFields(
     }
 }
 
-/// An org role: its name and its permissions.
+/// Fields for an org role's name and permissions.
 #[component]
 pub fn OrgRoleFields(
     form: Typed,
     /// The stored values.
     #[prop(optional)]
     stored: OrgRoleBody,
-    /// Its name stays.
+    /// Whether the role is built in, so that its name can't change.
     #[prop(optional)]
     built_in: bool,
 ) -> impl IntoView {
@@ -87,19 +87,19 @@ pub fn OrgRoleFields(
     }
 }
 
-/// What a member or an invitation has: teams and org roles.
+/// Fields for the teams and org roles of a member or an invitation.
 #[component]
 pub fn MembershipFields(
     form: Typed,
-    /// The ids of the teams that are stored.
+    /// The ids of the currently assigned teams.
     #[prop(optional)]
     in_teams: Vec<String>,
-    /// The ids of the org roles that are stored.
+    /// The ids of the currently assigned org roles.
     #[prop(optional)]
     with_roles: Vec<String>,
-    /// Every team.
+    /// All teams of the organization.
     teams: Vec<Ref>,
-    /// Every org role.
+    /// All org roles of the organization.
     roles: Vec<OrgRoleView>,
 ) -> impl IntoView {
     let role_choices = roles
@@ -133,7 +133,7 @@ pub fn MembershipFields(
     }
 }
 
-/// A project: its name, slug and other names.
+/// Fields for a project's name, slug and aliases.
 #[component]
 pub fn ProjectFields(
     form: Typed,
@@ -149,7 +149,7 @@ pub fn ProjectFields(
     }
 }
 
-/// A cluster: its name, slug, labels, other names and the environment that it counts as.
+/// Fields for a cluster's name, slug, labels, aliases and the environment that it counts as.
 #[component]
 pub fn ClusterFields(
     form: Typed,
@@ -185,7 +185,7 @@ pub fn ClusterFields(
     }
 }
 
-/// A name for people and a slug for pipelines. While there is none yet, the name suggests it.
+/// Fields for a display name and a slug. If there is no slug yet, a script suggests one from the name.
 #[component]
 fn Named(form: Typed, name: String, slug: String, example: &'static str) -> impl IntoView {
     let is_new = slug.is_empty();

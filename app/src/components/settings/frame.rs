@@ -1,4 +1,4 @@
-//! The frame of a settings page.
+//! The layout of the settings pages.
 
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -8,29 +8,27 @@ use super::Section;
 use crate::kit::{Crumb, PageHeader, Tab, Tabs};
 use crate::session::Viewer;
 
-/// The header, the sections beside it, and the page.
+/// Wraps a settings page in a header with breadcrumbs and a side menu of sections.
 #[component]
 pub fn SettingsFrame(
-    /// The reader.
     viewer: Viewer,
     /// The section that the page belongs to.
     section: Section,
-    /// The page's title; the section's name if empty.
+    /// The page's title. Defaults to the section's name.
     #[prop(into, optional)]
     title: String,
-    /// One sentence.
+    /// One sentence below the title.
     #[prop(into, optional)]
     description: String,
-    /// The pages between the section and this one.
+    /// Breadcrumbs between the section and this page.
     #[prop(optional)]
     between: Vec<Crumb>,
-    /// States beside the title.
+    /// Status badges next to the title.
     #[prop(optional_no_strip)]
     badges: Option<AnyView>,
-    /// Buttons.
+    /// Buttons in the header.
     #[prop(optional_no_strip)]
     actions: Option<AnyView>,
-    /// The page.
     children: Children,
 ) -> impl IntoView {
     let within = !title.is_empty();

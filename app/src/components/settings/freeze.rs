@@ -9,16 +9,16 @@ use crate::kit::{Button, Card, ErrorSummary, Field, Form, Glyph, Notice, TextAre
 use crate::moment::Moment;
 use crate::server_functions::environments::{FreezeEnvironment, UnfreezeEnvironment};
 
-/// Whether the environment is frozen, and the form that changes it.
+/// Shows whether the environment is frozen, with a form to freeze or unfreeze it.
 #[component]
 pub fn FreezeCard(
     environment: EnvironmentView,
-    /// Who froze it.
+    /// The name of the member who froze the environment.
     #[prop(into)]
     frozen_by: String,
-    /// The state of the form that is shown.
+    /// The state of the freeze or unfreeze form, whichever is shown.
     form: Typed,
-    /// Whether the reader may change it.
+    /// Whether the user can freeze and unfreeze the environment.
     may: bool,
     moment: Moment,
 ) -> impl IntoView {

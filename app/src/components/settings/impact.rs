@@ -1,4 +1,4 @@
-//! What a change of membership would make impossible, and the question whether to make it.
+//! Previews the policies and requests that a settings change would affect, and asks for confirmation.
 
 use governance::impact::{ExpiringRequest, Impact, ReopenedRequest};
 use leptos::prelude::*;
@@ -7,10 +7,9 @@ use words::view;
 use crate::form::Filled;
 use crate::kit::{Button, Checkbox, ErrorSummary, Form, FormFooter, Glyph, Notice, Tone, Variant};
 
-/// How many policies, and how many requests, are listed before "and 3 more".
+/// Further items in a list are shown only as a count, such as "and 3 more".
 const LISTED: usize = 10;
 
-/// What stands above the list.
 fn heading(impact: &Impact) -> String {
     if impact.blocks() || impact.members.is_empty() {
         t!(impact.blocks_title).to_owned()
@@ -19,7 +18,7 @@ fn heading(impact: &Impact) -> String {
     }
 }
 
-/// The members, policies and requests, each with what changes or the reasons.
+/// Lists the affected members with their changes, and the blocked policies and requests with the reasons.
 #[component]
 pub fn ImpactList(impact: Impact) -> impl IntoView {
     let members = impact
@@ -41,6 +40,7 @@ pub fn ImpactList(impact: Impact) -> impl IntoView {
     }
 }
 
+/// Renders `lead` above a list of links. Each item is a URL, a name and its reasons.
 fn listed(lead: &'static str, mut things: Vec<(String, String, Vec<String>)>) -> Option<impl IntoView> {
     let more = things.len().saturating_sub(LISTED);
     things.truncate(LISTED);
@@ -53,11 +53,10 @@ fn listed(lead: &'static str, mut things: Vec<(String, String, Vec<String>)>) ->
     (!lines.is_empty()).then(|| view! { <p>{lead}</p><ul>{lines}{more}</ul> })
 }
 
-/// In a form that came back because of what it would make impossible: the list, and the box that
-/// confirms it. Nothing otherwise.
+/// Lists the impact of a form that needs confirmation, with a checkbox to confirm it. Renders nothing if `impact` is
+/// `None`.
 #[component]
 pub fn ConfirmImpact(
-    /// What it would make impossible.
     impact: Option<Impact>,
 ) -> impl IntoView {
     impact.map(|impact| {
@@ -73,7 +72,7 @@ pub fn ConfirmImpact(
     })
 }
 
-/// In the form of an environment or cluster that came back because it would leave policies: those, and the box that confirms it.
+/// Lists the policies that would no longer cover an edited environment or cluster, with a checkbox to confirm.
 #[component]
 pub fn ConfirmUncovering(impact: Option<Impact>) -> impl IntoView {
     impact.map(|impact| {
@@ -92,15 +91,15 @@ pub fn ConfirmUncovering(impact: Option<Impact>) -> impl IntoView {
     })
 }
 
-/// In a question before a step: what it would block, with the field that confirms it, and which approved requests it
-/// would reopen or expire. If it does none of that, it says so.
+/// Warns, before a change is submitted, about the approvals that it would block and the approved requests that it would
+/// reopen or expire. A hidden field confirms the impact. Says so if there is no impact.
 #[component]
 pub fn ForewarnedOf(
-    /// What it would make impossible.
+    /// The policies and requests that the change would block.
     impact: Impact,
     /// The approved requests that would go back to pending.
     reopened: Vec<ReopenedRequest>,
-    /// The approved requests that would expire with a break-glass session.
+    /// The approved requests that would expire because a break-glass session ends.
     expiring: Vec<ExpiringRequest>,
 ) -> impl IntoView {
     let harmless = (impact.is_empty() && reopened.is_empty() && expiring.is_empty()).then(|| {
@@ -130,18 +129,18 @@ pub fn ForewarnedOf(
     view! { {blocked} {reopened} {expiring} {harmless} }
 }
 
-/// A step that came back: why it was refused, or its preview with the button that confirms it.
+/// Shows why a submitted operation was refused, or its impact with a button to confirm it.
 #[component]
 pub fn RefusedStep(
-    /// The form that came back.
+    /// The submitted form.
     form: Filled,
-    /// "The team wasn't deleted".
+    /// The error's title, such as "The team wasn't deleted".
     title: &'static str,
-    /// "Delete anyway".
+    /// The confirm button's label, such as "Delete anyway".
     anyway: &'static str,
-    /// Where the form posts to.
+    /// The URL that the form posts to.
     action: &'static str,
-    /// The thing.
+    /// The id of the affected item.
     #[prop(into)]
     target: String,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! The invitations that wait.
+//! The table of pending invitations.
 
 use governance::wire::directory::InvitationView;
 use leptos::prelude::*;
@@ -10,7 +10,7 @@ use crate::kit::{Button, Card, Cell, Column, Form, Row, Size, Table, Variant};
 use crate::moment::Moment;
 use crate::server_functions::invitations::RevokeInvitation;
 
-/// Who is invited to what, until when. Nothing while no one is.
+/// Lists invitations with their roles, teams and expiry. Renders nothing if there are none.
 #[component]
 pub fn InvitationTable(invitations: Vec<InvitationView>, moment: Moment) -> impl IntoView {
     if invitations.is_empty() {

@@ -1,15 +1,14 @@
-//! For how long a secret that is rotated stays valid.
+//! The field for the grace period in which the previous secret stays valid after a rotation.
 
 use leptos::prelude::*;
 
 use crate::kit::{Choice, Field, Select};
 
-/// The field `keepPreviousHours`.
+/// A select for the `keepPreviousHours` field, which defaults to one day.
 #[component]
 pub fn KeepPrevious(
-    /// What it is said to be.
     label: &'static str,
-    /// The id of the control, where the page has the field more than once.
+    /// The element id, for pages that have this field more than once.
     #[prop(into, optional)]
     id: String,
 ) -> impl IntoView {

@@ -13,10 +13,10 @@ pub fn LabelsField(
     form: Typed,
     /// The stored labels.
     labels: Labels,
-    /// Stands before the id of the control, where the page has a field `labels` already.
+    /// A prefix for the element id, for pages with more than one `labels` field.
     #[prop(into, optional)]
     prefix: String,
-    /// What else there is to know about them, in a sentence.
+    /// An extra sentence for the field's hint.
     #[prop(into, optional)]
     note: String,
 ) -> impl IntoView {
@@ -35,7 +35,7 @@ pub fn LabelsField(
     }
 }
 
-/// "team: payments, tier: critical (from the cluster)".
+/// Formats labels as "team: payments, tier: critical (from the cluster)".
 pub fn labels_in_words(own: &Labels, inherited: &Labels) -> String {
     let inherited = texts(inherited).into_iter().map(|label| t!(settings.inherited_label, label));
     let all: Vec<String> = texts(own).into_iter().chain(inherited).collect();

@@ -1,18 +1,18 @@
-//! What the groups of a provider decide, in a form that changes the rest.
+//! Read-only form values that an identity provider's groups manage.
 
 use leptos::prelude::*;
 
 use crate::kit::Notice;
 
-/// Names what can't be changed here, and sends it along as it is. Nothing where that is nothing.
+/// Lists the values that can't be changed here, and submits them unchanged. Renders nothing if there are none.
 #[component]
 pub fn ManagedFields(
-    /// "Okta".
+    /// The provider's name, such as "Okta".
     #[prop(into)]
     provider: String,
-    /// What its groups decide: "SRE, tech-lead".
+    /// The names of the managed teams or roles, such as "SRE, tech-lead".
     what: String,
-    /// The form fields that hold what stays.
+    /// The field names and values to submit unchanged.
     kept: Vec<(&'static str, String)>,
 ) -> impl IntoView {
     (!what.is_empty()).then(|| {

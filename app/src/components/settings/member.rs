@@ -1,4 +1,4 @@
-//! A member, in a list and alone.
+//! Shows a member as a table row or as a details card.
 
 use governance::erasure::is_erased;
 use governance::wire::Ref;
@@ -10,18 +10,17 @@ use crate::components::accounts::VerifiedBadge;
 use crate::kit::{Avatar, Badge, Card, Cell, Chip, Fact, Facts, Glyph, Row, Tone};
 use crate::moment::Moment;
 
-/// Beside the name of a member who is deactivated.
+/// A badge for a deactivated member. Renders nothing for an active member.
 #[component]
 pub fn MemberState(active: bool) -> impl IntoView {
     (!active).then(|| view! { <Badge icon=Glyph::Ban>{t!(members.deactivated)}</Badge> })
 }
 
-/// Their email address; an erased person has none.
+/// Returns the email address, or a placeholder if the member's data was erased.
 fn address(email: String) -> String {
     if is_erased(&email) { t!(members.no_email).to_owned() } else { email }
 }
 
-/// A member as a row.
 #[component]
 pub fn MemberRow(member: MemberView) -> impl IntoView {
     view! {
@@ -45,11 +44,11 @@ pub fn MemberRow(member: MemberView) -> impl IntoView {
     }
 }
 
-/// What is so about one member.
+/// Lists a member's email address, org roles, teams and join date.
 #[component]
 pub fn MemberFacts(
     member: MemberView,
-    /// Whether their email address is verified; absent where nothing can verify it.
+    /// Whether the email address is verified. `None` if the server can't verify addresses.
     verified: Option<bool>,
     moment: Moment,
 ) -> impl IntoView {
@@ -67,11 +66,11 @@ pub fn MemberFacts(
     }
 }
 
-/// Things by name, each leading to its page.
+/// Shows items, such as teams or roles, as chips that link to their pages.
 #[component]
 pub fn Chips(
     things: Vec<Ref>,
-    /// The path that the pages lie under.
+    /// Each chip links to `<base_path>/<id>`.
     under: &'static str,
 ) -> impl IntoView {
     if things.is_empty() {

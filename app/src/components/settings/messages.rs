@@ -1,4 +1,4 @@
-//! What the organization's emails and chat messages say.
+//! Settings for the content of the organization's emails and chat messages.
 
 use governance::wire::directory::MessageSettings;
 use leptos::prelude::*;
@@ -8,7 +8,7 @@ use crate::form::{self, Typed};
 use crate::kit::{Button, Card, Checkbox, ErrorSummary, Fact, Facts, Form, Variant};
 use crate::server_functions::organization::SetMessageSettings;
 
-/// The settings, for members who can't change them.
+/// A read-only view of the settings, for members who can't change them.
 #[component]
 pub fn MessagesCard(messages: MessageSettings) -> impl IntoView {
     let state = if messages.show_changes { t!(organization.changes_shown) } else { t!(organization.changes_hidden) };

@@ -1,4 +1,4 @@
-//! What the settings pages are put together from.
+//! Components of the settings pages.
 
 pub mod actions;
 mod aliases;

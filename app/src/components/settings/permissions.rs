@@ -1,4 +1,4 @@
-//! Permissions to read.
+//! Read-only views of an org role's permissions.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -6,10 +6,10 @@ use words::view;
 
 use crate::kit::{Card, Code, Fact, Facts};
 
-/// How many permissions are listed one by one.
+/// A summary of more permissions than this shows only a count.
 const FEW: usize = 4;
 
-/// What a role carries, in a few words, also where nothing else says that they're permissions.
+/// Summarizes permissions as a list of keys or as a count, such as "12 of 13 permissions".
 pub fn permissions_in_words(permissions: &[Permission]) -> String {
     match permissions.len() {
         0 => t!(org_roles.no_permissions).to_owned(),
@@ -19,11 +19,11 @@ pub fn permissions_in_words(permissions: &[Permission]) -> String {
     }
 }
 
-/// What a role carries, each with what it allows.
+/// Lists a role's permissions with their descriptions.
 #[component]
 pub fn PermissionFacts(
     permissions: Vec<Permission>,
-    /// Nobody can change them.
+    /// Whether the permissions can't be changed, as for the owner role.
     fixed: bool,
 ) -> impl IntoView {
     let facts: Vec<_> = permissions

@@ -1,4 +1,4 @@
-//! How long the organization keeps payloads.
+//! The organization's retention period for payloads.
 
 use governance::wire::privacy::Retention;
 use leptos::prelude::*;
@@ -10,7 +10,7 @@ use crate::server_functions::organization::SetRetention;
 
 const DESCRIPTION: &str = t!(organization.retention_description);
 
-/// What was chosen, for those who can't change it.
+/// A read-only view of the retention period, for members who can't change it.
 #[component]
 pub fn RetentionCard(retention: Retention) -> impl IntoView {
     view! {
@@ -20,7 +20,6 @@ pub fn RetentionCard(retention: Retention) -> impl IntoView {
     }
 }
 
-/// The form that changes it.
 #[component]
 pub fn RetentionForm(retention: Retention) -> impl IntoView {
     let form = Typed::new(form::of::<SetRetention>());

@@ -1,4 +1,4 @@
-//! Things of a kind that have the same name.
+//! Warns about items of one kind, such as teams, that have the same name.
 
 use std::collections::BTreeMap;
 
@@ -7,12 +7,12 @@ use leptos::prelude::*;
 
 use crate::kit::{Notice, Tone};
 
-/// Asks to rename one of them. New ones are refused, but some may have been created earlier.
+/// Asks the user to rename duplicates. New duplicates are refused, but older data can contain some.
 #[component]
 pub fn SameNames(
-    /// What they are: "teams".
+    /// The plural noun for the items, such as "teams".
     kind: &'static str,
-    /// The name of each, and the address of its page.
+    /// Each item's name and page URL.
     things: Vec<(String, String)>,
 ) -> impl IntoView {
     let mut groups: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();

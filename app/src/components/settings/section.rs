@@ -1,4 +1,4 @@
-//! The sections of the settings.
+//! The sections of the settings menu.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,6 @@ use governance::Permission;
 
 use crate::kit::Glyph;
 
-/// One section.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Section {
     Members,
@@ -25,7 +24,7 @@ pub enum Section {
 }
 
 impl Section {
-    /// All of them, in the order of the menu.
+    /// All sections, in menu order.
     const ALL: &[Self] = &[
         Self::Members,
         Self::Invitations,
@@ -42,13 +41,13 @@ impl Section {
         Self::Organization,
     ];
 
-    /// Those that a member with these permissions can open.
+    /// Returns the sections that a member with these permissions can open.
     pub fn open_to(permissions: &BTreeSet<Permission>) -> impl Iterator<Item = Self> {
         let open = |section: &Self| section.needs().iter().all(|needed| permissions.contains(needed));
         Self::ALL.iter().copied().filter(open)
     }
 
-    /// What it takes to see anything in it. The rest of the directory is open to every member.
+    /// Returns the permissions needed to open the section. Sections without any are open to every member.
     fn needs(self) -> &'static [Permission] {
         match self {
             Self::Invitations => &[Permission::MembersManage],
@@ -59,7 +58,6 @@ impl Section {
         }
     }
 
-    /// What it is called.
     pub fn label(self) -> &'static str {
         match self {
             Self::Members => t!(settings.members),
@@ -78,7 +76,6 @@ impl Section {
         }
     }
 
-    /// Where it is.
     pub fn path(self) -> &'static str {
         match self {
             Self::Members => "/settings/members",
@@ -97,7 +94,6 @@ impl Section {
         }
     }
 
-    /// Its icon.
     pub fn glyph(self) -> Glyph {
         match self {
             Self::Members => Glyph::User,
@@ -116,7 +112,6 @@ impl Section {
         }
     }
 
-    /// What there is to do in it.
     pub fn says(self) -> &'static str {
         match self {
             Self::Members => t!(settings.members_description),

@@ -1,4 +1,4 @@
-//! The fields of a service account.
+//! The form fields of a service account.
 
 use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
@@ -9,13 +9,13 @@ use words::view;
 use crate::form::Typed;
 use crate::kit::{CheckboxGroup, Choice, Field, Select, TextInput};
 
-/// Its name, the team in charge and its scopes.
+/// Fields for a service account's name, owning team and scopes.
 #[component]
 pub fn ServiceAccountFields(
     form: Typed,
     /// The stored values.
     stored: ServiceAccountBody,
-    /// Every team.
+    /// All teams of the organization.
     teams: Vec<Ref>,
 ) -> impl IntoView {
     let teams = teams.into_iter().map(|team| Choice::new(team.id.to_string(), team.name)).collect();

@@ -1,4 +1,4 @@
-//! API tokens.
+//! Components to list, rotate and revoke API tokens.
 
 use governance::CodeHost;
 use governance::ids::MemberId;
@@ -12,11 +12,11 @@ use crate::kit::{Badge, Button, Cell, Choice, Code, Dialog, Field, Form, Glyph, 
 use crate::moment::Moment;
 use crate::server_functions::tokens::{RevokeToken, RotateToken};
 
-/// The fields of the form that rotates a token, as the reader knows them.
+/// Field names and labels of the rotation form, for the error summary.
 pub const ROTATE_LABELS: [(&str, &str); 2] =
     [("keepPreviousHours", t!(tokens.keep_previous_in_errors)), ("expiresInDays", t!(tokens.expires))];
 
-/// After how many days a token can expire.
+/// Returns the options for a token's lifetime. The values are in days.
 pub fn lives() -> Vec<Choice> {
     let lives = [
         ("7", t!(tokens.in_one_week)),
@@ -27,19 +27,19 @@ pub fn lives() -> Vec<Choice> {
     lives.into_iter().map(|(days, label)| Choice::new(days, label)).collect()
 }
 
-/// Scopes by their keys: "requests.open, requests.read".
+/// Joins the scopes' keys: "requests.open, requests.read".
 pub fn scopes_in_words(scopes: &[TokenScope]) -> String {
     scopes.iter().map(|scope| scope.key()).collect::<Vec<_>>().join(", ")
 }
 
-/// A token as a row, with the questions before it is rotated or revoked. Only its owner, who may be the `reader`,
-/// can rotate it, and on the page of its service account everyone who sees it.
+/// A table row for a token, with dialogs to rotate and revoke it. Only the owner can rotate a member's token. On a
+/// service account's page, anyone who sees a token can rotate it.
 #[component]
 pub fn TokenRow(
     token: TokenView,
     reader: MemberId,
     moment: Moment,
-    /// The address of the page of its service account, if it stands there.
+    /// The path of the service account's page, if the row is shown there.
     #[prop(into, optional)]
     back: String,
 ) -> impl IntoView {
@@ -150,8 +150,9 @@ fn Revoke(id: String, name: String, back: String) -> impl IntoView {
     }
 }
 
-/// Commands that wait for an approval with a token, aimed at an environment that is there. With the token of a service
-/// account, they must name the person who starts the job, by email address.
+/// Returns example shell commands that use the token to request an approval and wait for it. The example targets an
+/// existing environment if one is given. A service account's token must name the person who started the job, by email
+/// address.
 pub fn run_example(
     address: &str,
     secret: &str,
@@ -169,7 +170,7 @@ pub fn run_example(
     )
 }
 
-/// A word as a shell reads it.
+/// Quotes a word for the shell, if necessary.
 fn quoted(word: &str) -> String {
     let plain = word.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_./@".contains(letter));
     if plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }

@@ -1,4 +1,4 @@
-//! JSON, and lines of what resembles it.
+//! Tokenizes lines of JSON or JSON-like text for highlighting.
 
 use super::{Kind, Token, bare, quoted};
 
@@ -16,6 +16,7 @@ pub(super) fn tokens(line: &str) -> Vec<Token> {
     tokens
 }
 
+/// Adds a token for the string at `start`, and returns the offset after it.
 fn quoted_end(line: &str, start: usize, tokens: &mut Vec<Token>) -> usize {
     let end = quoted(line, start);
     let key = line[end..].trim_start().starts_with(':');
@@ -23,6 +24,7 @@ fn quoted_end(line: &str, start: usize, tokens: &mut Vec<Token>) -> usize {
     end
 }
 
+/// Adds a token if the word at `start` is a number or keyword, and returns the offset after it.
 fn word_end(line: &str, start: usize, tokens: &mut Vec<Token>) -> usize {
     let length = line[start..].find(|c: char| !(c.is_ascii_alphanumeric() || "+-._".contains(c)));
     let end = length.map_or(line.len(), |length| start + length);

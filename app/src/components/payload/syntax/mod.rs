@@ -1,4 +1,4 @@
-//! Colours, a line at a time. They are for reading only: what is not recognised is plain text.
+//! Line-by-line syntax highlighting. It doesn't validate: unrecognized text stays uncoloured.
 
 mod json;
 mod yaml;
@@ -9,19 +9,18 @@ use governance::difference::{Language, quoted};
 
 pub use yaml::Blocks;
 
-/// What a stretch of a line is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     Key,
     Text,
     Number,
-    /// true, null, an anchor.
+    /// A literal such as `true` or `null`, or a YAML anchor or tag.
     Word,
     Comment,
 }
 
 impl Kind {
-    /// Its class in the style sheet; short, since a page holds thousands.
+    /// Returns the CSS class. Class names are short, because a page can have thousands of tokens.
     pub fn class(self) -> &'static str {
         match self {
             Self::Key => "k",
@@ -33,17 +32,17 @@ impl Kind {
     }
 }
 
-/// A stretch of a line, in bytes.
+/// A highlighted byte range of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
     pub range: Range<usize>,
     pub kind: Kind,
 }
 
-/// The longest line that is coloured, in bytes.
+/// Longer lines aren't highlighted.
 pub const LINE_MOST: usize = 64 * 1024;
 
-/// The coloured stretches of a line, in order. `block` says that it stands in a YAML block text.
+/// Returns a line's tokens in order. `in_block_scalar` is true for lines inside a YAML block scalar.
 pub fn tokens(language: Language, line: &str, block: bool) -> Vec<Token> {
     if line.len() > LINE_MOST {
         return Vec::new();
@@ -56,7 +55,7 @@ pub fn tokens(language: Language, line: &str, block: bool) -> Vec<Token> {
     }
 }
 
-/// What a bare word means: a number, a word of the language, or nothing.
+/// Classifies an unquoted word as a number or a keyword. Returns `None` for other words.
 fn bare(word: &str) -> Option<Kind> {
     let digits = word.strip_prefix(['-', '+']).unwrap_or(word);
     if digits.starts_with(|c: char| c.is_ascii_digit())
@@ -76,7 +75,7 @@ mod tests {
     use proptest::prelude::*;
 
     proptest! {
-        /// Whatever the line: tokens stand in order, do not overlap, and end where characters do.
+        /// For any line, tokens are ordered, don't overlap and end on character boundaries.
         #[test]
         fn tokens_never_cut_a_character_and_stand_in_order(line in "\\PC{0,60}|[-:#\"'|>{}\\[\\], \\\\a1é]{0,40}") {
             for language in [Language::Json, Language::Yaml] {

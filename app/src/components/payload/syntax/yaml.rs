@@ -1,4 +1,4 @@
-//! YAML, a line at a time.
+//! Tokenizes lines of YAML for highlighting.
 
 use super::{Kind, Token, bare, quoted};
 
@@ -19,7 +19,7 @@ pub(super) fn tokens(line: &str) -> Vec<Token> {
     tokens
 }
 
-/// The length of the key at the start of a text, and where its colon is.
+/// Returns the length of the key at the start of `text`, and the offset of its colon.
 fn key(text: &str) -> Option<(usize, usize)> {
     let end = match text.chars().next()? {
         '"' => quoted(text, 0),
@@ -35,11 +35,12 @@ fn key(text: &str) -> Option<(usize, usize)> {
     (text[colon..].starts_with(':') && ends_key(&text[colon + 1..])).then_some((end, colon))
 }
 
+/// Returns whether a colon that is followed by `rest` ends a key.
 fn ends_key(rest: &str) -> bool {
     rest.is_empty() || rest.starts_with([' ', '\t', '\r'])
 }
 
-/// The tokens of a value: a scalar, or something in braces or brackets.
+/// Adds the tokens of a scalar or of a flow collection in braces or brackets.
 fn value(line: &str, start: usize, tokens: &mut Vec<Token>) {
     let text = &line[start..];
     let at = start + (text.len() - text.trim_start().len());
@@ -70,7 +71,7 @@ fn value(line: &str, start: usize, tokens: &mut Vec<Token>) {
     }
 }
 
-/// A plain scalar: to the comment or the end of the line, within braces to what ends it there.
+/// Returns the end and kind of a plain scalar. It ends at a comment, at the end of the line, or at a flow delimiter.
 fn scalar(line: &str, at: usize, flow: bool) -> (usize, Option<Kind>) {
     let rest = &line[at..];
     let mut end = rest.find(" #").unwrap_or(rest.len());
@@ -81,13 +82,13 @@ fn scalar(line: &str, at: usize, flow: bool) -> (usize, Option<Kind>) {
     (at + length, Some(bare(&rest[..length]).unwrap_or(Kind::Text)))
 }
 
-/// How long the word at the start of a text is; at least a character.
+/// Returns the byte length of the word at the start of `text`, at least one character.
 fn word(text: &str, flow: bool) -> usize {
     let ends = |c: char| c.is_whitespace() || (flow && ",{}[]".contains(c));
     text.find(ends).unwrap_or(text.len()).max(text.chars().next().map_or(0, char::len_utf8))
 }
 
-/// The end of a text in single quotes, where two of them are one.
+/// Returns the offset after a single-quoted string, in which `''` is an escaped quote.
 fn single_quoted(line: &str, start: usize) -> usize {
     let mut at = start + 1;
     while let Some(found) = line.get(at..).and_then(|rest| rest.find('\'')) {
@@ -100,20 +101,20 @@ fn single_quoted(line: &str, start: usize) -> usize {
     line.len()
 }
 
-/// `|`, `>-`, `|2`: what announces a block text.
+/// Returns whether `text` starts a block scalar, like `|`, `>-` or `|2`.
 fn is_block(text: &str) -> bool {
     text.len() <= 3 && text.starts_with(['|', '>']) && text[1..].chars().all(|c| "+-123456789".contains(c))
 }
 
-/// Which lines stand in block texts, told line by line from the beginning.
+/// Tracks which lines are inside block scalars. Must be given every line in order, starting with the first.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Blocks {
-    /// How far the line is indented that announced the block.
+    /// The indentation of the line that opened the current block scalar.
     parent: Option<usize>,
 }
 
 impl Blocks {
-    /// Whether the next line stands in a block text.
+    /// Consumes the next line, and returns whether it's inside a block scalar.
     pub fn next(&mut self, line: &str) -> bool {
         let indented = line.len() - line.trim_start_matches(' ').len();
         if let Some(parent) = self.parent {
@@ -122,7 +123,7 @@ impl Blocks {
             }
             self.parent = None;
         }
-        // The usual line neither ends so nor has a comment: told by a look at its end.
+        // Most lines don't end with a block scalar header, so check the end of the line first.
         let text = line.split(" #").next().unwrap_or_default().trim_end();
         let Some(at) = text.rfind([' ', '\t']).filter(|at| is_block(&text[at + 1..])) else {
             return false;

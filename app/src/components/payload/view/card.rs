@@ -1,4 +1,4 @@
-//! The payload of a request.
+//! The card that shows a request's payload.
 
 use governance::payload::Digest;
 use leptos::prelude::*;
@@ -12,16 +12,15 @@ use super::rows::Rows;
 use super::tools::{part_links, tools};
 use crate::kit::{Badge, Card, Code, EmptyState, Glyph, Tab, Tabs, given};
 
-/// What would change: as a diff where something stood before or the payload is one, otherwise as it is.
+/// Shows the payload as a diff if it has an earlier text or is a patch, and as plain content otherwise.
 #[component]
 pub fn PayloadCard(
-    /// What is read of it; `None` where the request has no payload.
+    /// `None` if the request has no payload.
     shown: Option<Shown>,
-    /// What a claim has to present.
+    /// The digest that a claim must present.
     digest: Digest,
-    /// Where all of it is downloaded.
     download: String,
-    /// In place of a payload that is no longer kept: when it was removed, and why.
+    /// If the payload was removed, a sentence that says when and why.
     #[prop(into, optional)]
     removed: String,
 ) -> impl IntoView {
@@ -56,7 +55,7 @@ pub fn PayloadCard(
     .into_any()
 }
 
-/// What people call a media type. One without a common name stands for itself.
+/// Returns the common name of a media type, or the media type itself if it has none.
 fn format_of(media_type: &str) -> &str {
     match media_type {
         "application/yaml" => t!(payload.format_yaml),
@@ -68,11 +67,11 @@ fn format_of(media_type: &str) -> &str {
     }
 }
 
-/// The text itself, with the ways through it.
+/// The payload's content, with notices, layout tabs, a toolbar and pagination.
 #[component]
 pub fn Reader(
     shown: Shown,
-    /// What it is, for screen readers.
+    /// The label for screen readers.
     label: &'static str,
 ) -> impl IntoView {
     let view = shown.reading.view;

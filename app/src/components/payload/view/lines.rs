@@ -1,4 +1,4 @@
-//! A text with what folds in it.
+//! Renders a single text as lines with nested folds.
 
 use std::ops::Range;
 
@@ -8,14 +8,13 @@ use super::super::reading::Reading;
 use super::super::shown::Line;
 use super::{drawn, line_count, number};
 
-/// The deepest fold within folds; deeper lines stand flat.
+/// Lines that are nested deeper don't fold.
 const LEVELS_MOST: usize = 24;
 
-/// Lines, those that belong to another below it.
+/// Renders lines, with indented lines in a collapsible block under their parent.
 #[component]
 pub fn Lines(
     lines: Vec<Line>,
-    /// What is read.
     reading: Reading,
 ) -> impl IntoView {
     let whole = 0..lines.len();
@@ -35,12 +34,12 @@ fn within(lines: &[Line], range: Range<usize>, level: usize, reading: &Reading) 
             continue;
         }
         let looked_for = lines[at..end].iter().any(|line| line.looked_for);
-        // Were the one that holds everything folded, there would be nothing to read.
+        // Keep a fold open if it contains the whole text, or there would be nothing to read.
         let open = !reading.folded || looked_for || (level == 0 && end + 1 >= lines.len() && at == 0);
         let folded = line_count(end - at - 1);
         let body = within(lines, at + 1..end, level + 1, reading);
         views.push(
-            // The link of its number stands beside what folds: neither may hold the other.
+            // The line number's link is outside the `<details>`, because interactive elements can't be nested.
             view! {
                 <div class="fold">
                     <span class="fold-number">{link(&lines[at], reading)}</span>

@@ -1,4 +1,5 @@
-//! The viewer as HTML. No script, no inline styles; ids and classes are short, since a page holds thousands.
+//! Renders the payload viewer as HTML, without scripts or inline styles. Ids and classes are short, because a page can
+//! have thousands of them.
 
 mod card;
 mod lines;
@@ -13,7 +14,6 @@ use leptos::prelude::*;
 use super::segments::Segment;
 use crate::kit::given;
 
-/// A line as it is drawn.
 fn drawn(segments: Vec<Segment>) -> Vec<AnyView> {
     let draw = |Segment { text, class, marked }: Segment| match (class, marked) {
         ("", false) => text.into_any(),
@@ -23,20 +23,20 @@ fn drawn(segments: Vec<Segment>) -> Vec<AnyView> {
     segments.into_iter().map(draw).collect()
 }
 
-/// A number that leads to its line. It is no stop for the keyboard, of which there would be a thousand: a line
-/// is also reached by its number in the tools.
+/// Renders a line number as a link to its line. It isn't a tab stop, because a page would have a thousand of them.
+/// Keyboard users can use the toolbar's "go to line" field.
 fn number(id: Option<String>, number: Option<usize>) -> Option<impl IntoView> {
     let id = id?;
     let href = format!("#{id}");
     Some(view! { <a id=id href=href tabindex="-1">{number}</a> })
 }
 
-/// "1 line", "2,000 lines".
+/// Formats a count as "1 line" or "2,000 lines".
 fn line_count(count: usize) -> String {
     t!(payload.folded_lines, count, number = thousands(count))
 }
 
-/// "1,234,567".
+/// Formats a number with thousands separators: "1,234,567".
 fn thousands(number: usize) -> String {
     let digits = number.to_string();
     let mut out = String::new();

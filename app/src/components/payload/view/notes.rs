@@ -1,4 +1,4 @@
-//! What the reader of a payload should know before the text.
+//! Notices above a payload, such as warnings about invisible characters or masked secrets.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,7 +7,7 @@ use super::super::reading::Reading;
 use super::super::shown::{Body, Shown};
 use crate::kit::{Glyph, Icon, Notice, Tone};
 
-/// All of it.
+/// Renders every notice that applies to the payload.
 pub fn notes(shown: &Shown) -> impl IntoView + use<> {
     let uncompared = shown.uncompared.then(|| {
         view! {
@@ -51,7 +51,7 @@ fn hidden(count: usize) -> Option<impl IntoView> {
     })
 }
 
-/// That there are secrets, and the way to see them or to hide them again.
+/// Says that the payload contains secrets, with a link to reveal or mask them.
 fn secrets(reading: &Reading) -> impl IntoView + use<> {
     let (says, does) = if reading.secrets {
         (t!(payload.secrets_visible), t!(payload.hide_secrets))

@@ -1,4 +1,4 @@
-//! What differs: in one column, or before beside after.
+//! Renders a diff as a unified or side-by-side table.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,7 +7,7 @@ use super::super::shown::{Cell, Drawn, Stretch};
 use super::{drawn, number, thousands};
 use crate::kit::{classes, given};
 
-/// Rows in one column, or with `split` in two.
+/// Renders the diff in one column, or side by side if `split` is set.
 #[component]
 pub fn Rows(stretches: Vec<Stretch>, split: bool) -> impl IntoView {
     let mut first = true;
@@ -25,7 +25,7 @@ pub fn Rows(stretches: Vec<Stretch>, split: bool) -> impl IntoView {
     views.into_view()
 }
 
-/// All that was removed in a run, then all that was added.
+/// Renders a unified diff. In each run of changes, removed lines come before added lines.
 fn unified(rows: Vec<Drawn>) -> AnyView {
     let mut views = Vec::new();
     let mut added: Vec<Cell> = Vec::new();
@@ -63,7 +63,7 @@ fn one(class: &'static str, old: Option<Cell>, new: Option<Cell>, sign: &'static
     let class = given(classes(&[class, if sought { "line-sought" } else { "" }]));
     let told = |cell: &Option<Cell>| cell.as_ref().and_then(|cell| Some((cell.id.clone()?, cell.number)));
     let (left, right) = (told(&old), told(&new));
-    // In a diff both numbers are of one line, which has one id.
+    // In a patch, both numbers refer to the same line, so only one link gets the id.
     let twice = left.as_ref().zip(right.as_ref()).is_some_and(|(one, other)| one.0 == other.0);
     let linked = |told: Option<(String, Option<usize>)>| told.map(|(id, line)| number(Some(id), line));
     let right_number = if twice { right.and_then(|(_, line)| line).into_any() } else { linked(right).into_any() };
@@ -79,7 +79,7 @@ fn one(class: &'static str, old: Option<Cell>, new: Option<Cell>, sign: &'static
     .into_any()
 }
 
-/// The old text at the left, the new one at the right.
+/// Renders the old text on the left and the new text on the right.
 fn sides(rows: Vec<Drawn>, head: bool) -> AnyView {
     let views: Vec<_> = rows
         .into_iter()
@@ -98,7 +98,7 @@ fn sides(rows: Vec<Drawn>, head: bool) -> AnyView {
 }
 
 fn pair(left: &'static str, old: Option<Cell>, right: &'static str, new: Option<Cell>) -> AnyView {
-    // In a diff the line stands on both sides, and has one id.
+    // In a patch, the same line appears on both sides, so only one link gets the id.
     let twice = old.as_ref().zip(new.as_ref()).is_some_and(|(old, new)| old.id.is_some() && old.id == new.id);
     let side = |class: &'static str, cell: Option<Cell>, unlinked: bool| {
         let class = if cell.is_some() { class } else { "diff-absent" };

@@ -1,4 +1,4 @@
-//! The ways through a text that is not on one screen: to a line, to another part, folded or not.
+//! Controls to navigate a long payload: go to a line, change the part, and fold or unfold.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,10 +7,10 @@ use super::super::shown::{Body, Shown};
 use super::thousands;
 use crate::kit::{Button, Glyph, Icon, LinkButton, Size, TextInput, Variant};
 
-/// How many lines are taken in at a glance.
+/// Texts up to this length fit on a screen, and get no "go to line" or "fold all" controls.
 const GLANCE: usize = 40;
 
-/// Above the text.
+/// Renders the controls above the text.
 pub fn tools(shown: &Shown) -> impl IntoView + use<> {
     let reading = shown.reading.clone();
     let long = shown.parts > 1 || shown.lines.2 > GLANCE;
@@ -54,7 +54,7 @@ pub fn tools(shown: &Shown) -> impl IntoView + use<> {
     any.then(|| view! { <div class="reader-tools">{find} <div class="actions">{fold} {context}</div></div> })
 }
 
-/// Below the text, where there is more of it.
+/// Renders the pagination below the text, if there is more than one part.
 pub fn part_links(shown: &Shown) -> impl IntoView + use<> {
     let (reading, part, parts, (first, last, all)) = (shown.reading.clone(), shown.part, shown.parts, shown.lines);
     let what = if matches!(shown.body, Body::Rows(_)) { t!(payload.rows) } else { t!(payload.lines) };

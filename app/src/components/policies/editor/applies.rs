@@ -1,4 +1,4 @@
-//! When a policy applies.
+//! The editor's fields for the conditions under which a policy applies.
 
 use governance::names;
 use governance::policy::PolicyBody;
@@ -14,9 +14,10 @@ use crate::kit::{
     Checkbox, CheckboxGroup, Choice, ChoiceLayout, Field, FormRow, NumberInput, RadioGroup, Select, TextArea, TextInput,
 };
 
-/// How many labels that are in use are named.
+/// The number of existing labels that the hint lists as examples.
 const KNOWN: usize = 5;
 
+/// Fields for environments, labels, weekdays, hours, the required reason and requests with an unknown initiator.
 #[component]
 pub(super) fn Times(form: Typed, stored: PolicyBody, options: Options) -> impl IntoView {
     let stored = stored.conditions;

@@ -1,4 +1,4 @@
-//! Who can approve, and who must.
+//! The editor's fields for eligible and required approvers.
 
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
@@ -23,7 +23,7 @@ pub(super) fn Approvers(form: Typed, stored: PolicyBody, options: Options) -> im
     let own = form.chosen("requesterCanApprove", "true", stored.requester_can_approve);
     let delegates = form.chosen("allowDelegates", "true", stored.allow_delegates);
     view! {
-        // Unseen while everyone can approve: the first radio button carries the group's id.
+        // CSS hides the pickers while everyone can approve. The first radio button has the group's id.
         <div class="form group">
             <RadioGroup
                 name="approvers"

@@ -1,4 +1,4 @@
-//! What the editor offers to choose from.
+//! The options of the policy editor's selects and pickers.
 
 use std::collections::BTreeSet;
 
@@ -17,33 +17,34 @@ use crate::kit::Choice;
 use crate::server_functions::policies::protected::CHOSEN;
 use crate::status::sentence;
 
-/// The people and places of the organization, as choices.
+/// The organization's members, teams, roles, resources and actions, as options for the editor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Options {
-    /// By id.
+    /// The values are member ids.
     pub members: Vec<Choice>,
-    /// Active members, by their email addresses.
+    /// Active members, suggested by email address.
     pub addresses: Vec<Suggestion>,
-    /// By id.
+    /// The values are team ids.
     pub teams: Vec<Choice>,
-    /// By name.
+    /// The values are role names.
     pub roles: Vec<Choice>,
-    /// The names that environments have here.
+    /// The distinct names of the organization's environments.
     pub environments: BTreeSet<String>,
-    /// Those that mean production.
+    /// The environment names that count as production.
     pub production: Vec<String>,
-    /// The labels that environments and clusters have here: "tier: critical".
+    /// The labels in use on environments and clusters, such as "tier: critical".
     pub labels: BTreeSet<String>,
-    /// Where a new policy can apply: values of [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
+    /// The targets that a new policy can be bound to, as values of
+    /// [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
     pub places: Vec<Choice>,
-    /// The organization's zone.
+    /// The organization's time zone.
     pub zone: String,
-    /// What a policy can protect.
+    /// The actions that a policy can protect.
     pub actions: Actions,
 }
 
 impl Options {
-    /// The options of an organization with these people, environments and zone.
+    /// Builds the options from the roster. `targets` and `labels` start empty.
     pub fn of(roster: &Roster, environments: BTreeSet<String>, zone: String, actions: Actions) -> Self {
         let member = |member: &Member| {
             let choice = Choice::new(member.id.to_string(), member.name.clone());
@@ -90,7 +91,7 @@ fn by_name(choices: impl Iterator<Item = Choice>) -> Vec<Choice> {
     choices
 }
 
-/// The choices with those that are chosen and no longer (or not yet) there, so that saving never drops them unseen.
+/// Adds options for selected values that don't exist, so that saving never drops them silently.
 pub(super) fn with_missing(known: &[Choice], chosen: &[String], kind: &str) -> Vec<Choice> {
     let missing = chosen
         .iter()
@@ -99,7 +100,7 @@ pub(super) fn with_missing(known: &[Choice], chosen: &[String], kind: &str) -> V
     known.iter().cloned().chain(missing).collect()
 }
 
-/// Presets and people write names where the editor offers ids: the ids of those that exist.
+/// Maps names, as presets and users write them, to option values. Unknown or ambiguous names stay unchanged.
 pub(super) fn as_values(known: &[Choice], written: &[String]) -> Vec<String> {
     let value = |text: &String| {
         let found = known.iter().find(|choice| choice.value == *text);
@@ -109,7 +110,7 @@ pub(super) fn as_values(known: &[Choice], written: &[String]) -> Vec<String> {
     written.iter().map(value).collect()
 }
 
-/// The actions in their categories, with their risk.
+/// Returns an option for each action, grouped by category, with its risk in the hint.
 pub(super) fn actions(known: &Actions) -> Vec<Choice> {
     let choice = |definition: &Definition| {
         let risk = match definition.risk {
@@ -127,7 +128,7 @@ pub(super) fn actions(known: &Actions) -> Vec<Choice> {
     known.all().map(choice).collect()
 }
 
-/// The keys of these actions in their usual order, separated by commas.
+/// Joins the valid action keys with commas, sorted and without duplicates.
 fn in_order(keys: &[String]) -> String {
     let mut named: Vec<Action> = keys.iter().filter_map(|key| key.trim().to_lowercase().parse().ok()).collect();
     named.sort_unstable();
@@ -135,14 +136,14 @@ fn in_order(keys: &[String]) -> String {
     named.iter().map(ToString::to_string).collect::<Vec<_>>().join(",")
 }
 
-/// Some actions that are often protected together, as [`Protected`](crate::server_functions::policies::protected::Protected)
-/// reads them.
+/// Sets of actions that are often protected together, as a
+/// [`Protected`](crate::server_functions::policies::protected::Protected) value and a label.
 const USUAL: [(&str, &str); 2] = [
     ("only:release.deploy", t!(editor.deployments)),
     ("only:release.deploy,promotion.execute,rollback.execute", t!(editor.deployments_and_more)),
 ];
 
-/// What a policy protects, as one value of the form.
+/// Encodes the actions that a policy protects as the value of the `protects` select.
 pub(super) fn protected_value(stored: &PolicyBody) -> String {
     if stored.actions.is_empty() {
         return format!("except:{}", in_order(&stored.except_actions));
@@ -152,13 +153,13 @@ pub(super) fn protected_value(stored: &PolicyBody) -> String {
     if is_listed { only } else { CHOSEN.to_owned() }
 }
 
-/// The action of a value that means one of the organization's own alone.
+/// Returns the action if `value` selects exactly one custom action.
 fn own_alone(value: &str) -> Option<Action> {
     let action: Action = value.strip_prefix("only:")?.parse().ok()?;
     matches!(action, Action::Custom(_)).then_some(action)
 }
 
-/// What a policy can protect. What is stored is always among it.
+/// Returns the options of the `protects` select, which always include `selected`.
 pub(super) fn protected(selected: &str, known: &Actions) -> Vec<Choice> {
     let mut choices = vec![Choice::new(format!("except:{}", in_order(&ways_out())), t!(editor.every_action))];
     choices.extend(USUAL.map(|(value, label)| Choice::new(value, label)));
@@ -172,7 +173,7 @@ pub(super) fn protected(selected: &str, known: &Actions) -> Vec<Choice> {
     choices
 }
 
-/// The days of the week, short.
+/// Returns an option for each weekday, with abbreviated labels.
 pub(super) fn weekdays() -> Vec<Choice> {
     Weekday::ALL.into_iter().map(|day| Choice::new(day.word(), day.short_title())).collect()
 }

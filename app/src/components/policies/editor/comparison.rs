@@ -1,4 +1,4 @@
-//! Whether the edit in the form makes the policy weaker or stronger.
+//! Shows whether the current edit makes the policy weaker or stronger.
 
 use governance::wire::comparisons::ComparisonView;
 use leptos::prelude::*;
@@ -8,17 +8,16 @@ use crate::form;
 use crate::kit::FormAnswer;
 use crate::server_functions::policies::compare::ComparePolicy;
 
-/// How many milliseconds it waits for the next key. The server compares, by every resource and binding, so it is asked
-/// less often than the preview is drawn.
+/// Longer than the preview's delay, because the server compares the versions for every resource and binding.
 const PAUSE: u32 = 500;
 
-/// Compares the form with the current version whenever a field changes. Without JavaScript it shows how the form compared
-/// when it came back with its preview.
+/// Compares the form with the current version whenever a field changes. Without JavaScript, shows the comparison from
+/// the last preview.
 #[component]
 pub(super) fn Comparison(
-    /// The id of the form.
+    /// The form's element id.
     form: &'static str,
-    /// How the form compares as it is rendered, where it could be saved.
+    /// The comparison at the time of rendering, if the form was valid.
     first: Option<ComparisonView>,
 ) -> impl IntoView {
     view! {

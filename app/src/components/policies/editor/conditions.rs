@@ -1,4 +1,4 @@
-//! Everything that a policy can say besides its sentence. Each part stands open only where it's used.
+//! The editor's optional sections: approvers, conditions and reminders. Only sections in use start expanded.
 
 use governance::policy::PolicyBody;
 use leptos::prelude::*;
@@ -13,7 +13,7 @@ use crate::form::Filled;
 use crate::kit::{Card, Disclosure};
 use crate::server_functions::policies::form::PolicyForm;
 
-/// Which parts stand open.
+/// Flags for the sections that start expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Used {
     approvers: bool,
@@ -22,7 +22,8 @@ pub(super) struct Used {
 }
 
 impl Used {
-    /// Those that the form fills in, or a policy if the form didn't come back, and those with something wrong in them.
+    /// Expands the sections that have values or errors. Uses the submitted form if there is one, or else the stored
+    /// policy.
     pub(super) fn of(form: &Filled, stored: &PolicyBody) -> Self {
         let typed = || PolicyForm { applies_to: String::new(), ..PolicyForm::from(form) }.body();
         let body = if form.refused.is_some() { typed() } else { stored.clone() };
@@ -54,7 +55,7 @@ impl Used {
     }
 }
 
-/// The parts, each behind a line that opens onto it.
+/// A card with a collapsible block for each section.
 #[component]
 pub(super) fn ConditionsCard(form: Typed, stored: PolicyBody, options: Options, used: Used) -> impl IntoView {
     let approvers = view! { <Approvers form stored=stored.clone() options=options.clone() /> };

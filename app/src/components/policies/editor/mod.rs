@@ -1,4 +1,4 @@
-//! The editor of a policy: every field, by the names in which errors come back.
+//! The policy editor. Its fields are named after the paths that validation errors refer to.
 
 mod applies;
 mod approval;
@@ -43,30 +43,28 @@ pub use self::picker::Suggestion;
 pub use self::preview::PreviewAnswer;
 pub use self::replay::ReplayAnswer;
 
-/// The id of the form, for the preview's button beside it.
+/// Lets the preview's buttons, which are outside the form, submit it.
 const FORM: &str = "policy";
 
-/// Which version is being edited.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Edited {
     pub id: TemplateId,
-    /// The version that the form was made from.
+    /// The version that the form was loaded from.
     pub base: u32,
 }
 
-/// What a new policy starts with besides its content.
+/// Initial form values for a new policy that aren't part of the policy body.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Start {
-    /// Where it applies: a value of [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
+    /// The targets to bind to, as a value of [`AppliesTo`](crate::server_functions::policies::applies_to::AppliesTo).
     pub applies_to: String,
-    /// The teams that it needs and that don't exist, separated by commas.
+    /// Comma-separated names of required teams that don't exist yet.
     pub new_teams: String,
-    /// Whether the reader can create teams.
     pub creates_teams: bool,
 }
 
 impl Start {
-    /// What the form says before anyone changes it, and the names of the teams that are created with it.
+    /// Returns the policy body with these defaults applied, and the names of the teams to create with it.
     pub fn applied(&self, stored: &PolicyBody) -> (PolicyBody, Vec<String>) {
         let Self { applies_to, new_teams, .. } = self.clone();
         let form = PolicyForm { applies_to, new_teams, ..PolicyForm::default() };
@@ -81,45 +79,43 @@ impl Start {
     }
 }
 
-/// The editor. What was typed goes before what is stored.
+/// The policy form with its live preview. Submitted values take precedence over stored ones.
 #[component]
 pub fn Editor(
-    /// The form as it came back, if it did.
+    /// The previous submission, if any.
     form: Filled,
-    /// What it starts from.
+    /// The initial values.
     stored: PolicyBody,
-    /// What the form says, for the preview.
+    /// The form's current content, for the preview.
     draft: Draft,
-    /// What can be chosen.
     options: Options,
-    /// The policy that is edited; none while it is created.
+    /// `None` when creating a policy.
     #[prop(optional_no_strip)]
     edited: Option<Edited>,
-    /// Where the policy that is edited is bound.
+    /// The names of the resources that the edited policy is bound to.
     #[prop(optional)]
     bound: Vec<String>,
-    /// What a new policy starts with.
     #[prop(optional)]
     start: Start,
-    /// How the form compares with the current version and what is wrong with it, if it came back changed.
+    /// The draft's comparison with the current version and its findings, if the submission had changes.
     #[prop(optional_no_strip)]
     comparison: Option<ComparisonView>,
-    /// What it would have done, where its preview was asked for.
+    /// The result of replaying past requests against the draft, if a preview was requested.
     #[prop(optional_no_strip)]
     replay: Option<Result<ReplayView, Refused>>,
-    /// Where the form posts to.
+    /// The URL that the form posts to.
     #[prop(into)]
     action: String,
-    /// What the primary button says.
+    /// The label of the submit button.
     #[prop(into)]
     submit: String,
-    /// The page to go back to without saving.
+    /// The page to return to without saving.
     #[prop(into)]
     back: String,
 ) -> impl IntoView {
-    // It came back with its preview, and not because something is wrong.
+    // The form was returned to show a preview, not because of an error.
     let previewed = form.refused.as_ref().is_some_and(|refused| refused.status == PREVIEWED);
-    // Whose form was overtaken is told so by the page, with the way to what changed.
+    // If someone else saved a version first, the page itself reports the conflict and links to the changes.
     let overtaken = form.overtaken();
     let question = form.clone();
     let form = labelled(form);
@@ -127,7 +123,7 @@ pub fn Editor(
     let problems = if previewed || overtaken { Vec::new() } else { form.problems(&LABELS) };
     let typed = Typed::new(form);
     let (said, error) = (typed.value("reason", ""), typed.error("reason"));
-    // Where a new policy applies is seldom protected already, so its reason stays folded until it's missed.
+    // A new policy rarely applies to a protected resource, so collapse the reason field until it's needed.
     let reason = if edited.is_some() {
         view! { <Card title=t!(editor.reason_title)><Reason id="reason" typed=said error /></Card> }.into_any()
     } else {
@@ -172,7 +168,7 @@ pub fn Editor(
     }
 }
 
-/// The form with the labels of fields where messages name them.
+/// Replaces field names in error messages with the fields' labels.
 fn labelled(mut form: Filled) -> Filled {
     for message in form.refused.iter_mut().flat_map(|refused| refused.errors.values_mut()) {
         *message = in_labels(message);
@@ -180,7 +176,7 @@ fn labelled(mut form: Filled) -> Filled {
     form
 }
 
-/// What the pickers suggest.
+/// Renders the suggestion lists for the pickers.
 fn suggested(options: &Options) -> impl IntoView + use<> {
     let named =
         |text: &String, value: &String| Suggestion { text: text.clone(), value: value.clone(), label: String::new() };

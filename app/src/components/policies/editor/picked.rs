@@ -1,4 +1,4 @@
-//! What is chosen of a kind, as the editor's pickers take it.
+//! A field to select teams, roles or members.
 
 use leptos::prelude::*;
 
@@ -7,10 +7,10 @@ use super::picker::{Chosen, Kind, Picker};
 use super::typed::Typed;
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout};
 
-/// How many choices stand open as check boxes. More are searched for.
+/// With more options than this, the field is a searchable picker instead of checkboxes.
 const OPEN: usize = 12;
 
-/// Teams, roles or members: check boxes where there are few, a field to search in where there are many.
+/// Selects teams, roles or members, with checkboxes for a few options and a search field for many.
 #[component]
 pub(super) fn People(
     form: Typed,
@@ -44,7 +44,7 @@ pub(super) fn People(
         .into_any()
 }
 
-/// What the chosen values are called; what is no longer there says so.
+/// Looks up the labels of the selected values. Values that no longer exist get a hint.
 fn chosen(known: &[Choice], selected: Vec<String>, kind: Kind) -> Vec<Chosen> {
     let known = with_missing(known, &selected, kind.noun());
     let one = |value: String| {

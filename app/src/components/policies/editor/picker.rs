@@ -1,4 +1,4 @@
-//! Choosing some out of many: members, teams, org roles, environments.
+//! A searchable multi-select for members, teams, org roles or environments.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,18 +7,17 @@ use super::typed::Typed;
 use crate::kit::Script;
 use crate::kit::field::{FieldError, described_by};
 
-/// What is chosen from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Members,
     Teams,
     OrgRoles,
-    /// Any other name may be given, too.
+    /// Also accepts names of environments that don't exist.
     Environments,
 }
 
 impl Kind {
-    /// "member".
+    /// Returns the singular noun, such as "member".
     pub(super) const fn noun(self) -> &'static str {
         match self {
             Self::Members => t!(editor.kind_member),
@@ -28,7 +27,7 @@ impl Kind {
         }
     }
 
-    /// "members".
+    /// Returns the plural noun, such as "members".
     pub(super) const fn plural(self) -> &'static str {
         match self {
             Self::Members => t!(editor.kind_members),
@@ -38,7 +37,7 @@ impl Kind {
         }
     }
 
-    /// The id of the list that suggests them.
+    /// Returns the id of the `<datalist>` with the suggestions.
     const fn datalist(self) -> &'static str {
         match self {
             Self::Members => "known-members",
@@ -49,31 +48,26 @@ impl Kind {
     }
 }
 
-/// One that is chosen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Chosen {
-    /// What the form sends.
+    /// The submitted form value.
     pub(super) value: String,
     pub(super) label: String,
-    /// A few words on what is the matter with it.
+    /// A short warning, such as that the member is deactivated.
     pub(super) hint: String,
 }
 
-/// What is chosen, as check boxes that can be cleared, and a field for more. Names typed there, separated by commas, are
-/// sent as they are (`name` and `.more`). With its script, the field searches the [`Suggested`] while someone types, and
-/// what they pick becomes a check box.
+/// Shows the selected items as checkboxes, with a text field to add more. Without JavaScript, comma-separated names in
+/// that field are submitted as `<name>.more`. With JavaScript, the field searches the [`SuggestionList`], and each
+/// picked item becomes a checkbox.
 #[component]
 pub(super) fn Picker(
     form: Typed,
-    /// The form field. What is chosen is sent as `name[]`.
+    /// The field's name. Selected values are submitted as `<name>[]`.
     name: &'static str,
-    /// What stands above.
     legend: &'static str,
-    /// What is chosen from.
     kind: Kind,
-    /// What is chosen.
     chosen: Vec<Chosen>,
-    /// One sentence of help.
     #[prop(into)]
     hint: String,
 ) -> impl IntoView {
@@ -90,7 +84,7 @@ pub(super) fn Picker(
             }
         })
         .collect();
-    // People are also pasted as a mail program lists them.
+    // Users also paste address lists from email programs, which use semicolons.
     let separators = if kind == Kind::Members { ",;" } else { "," };
     let unknown = (kind == Kind::Environments).then_some(t!(editor.unknown_environment_typed));
     view! {
@@ -129,18 +123,18 @@ pub(super) fn Picker(
     }
 }
 
-/// One that a picker suggests.
+/// An autocomplete entry for a picker.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Suggestion {
-    /// What can be typed for it: a name, or the email address of a member.
+    /// The text to match: a name, or a member's email address.
     pub text: String,
-    /// What it is called, where that is something else.
+    /// The display name, if it differs from `text`.
     pub label: String,
-    /// What the form sends once it is picked.
+    /// The form value that is submitted if the entry is picked.
     pub value: String,
 }
 
-/// What the fields of the pickers suggest.
+/// The `<datalist>` that is shared by all pickers of one kind.
 #[component]
 pub(super) fn Suggested(kind: Kind, known: Vec<Suggestion>) -> impl IntoView {
     let options: Vec<_> = known

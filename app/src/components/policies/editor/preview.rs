@@ -1,4 +1,4 @@
-//! The preview beside the form. The server draws it until the wasm is there.
+//! The policy preview next to the form. The server renders it until the wasm has loaded.
 
 use governance::preview::Draft;
 use leptos::prelude::*;
@@ -10,10 +10,10 @@ use crate::islands::studio::{Studio, preview_button};
 use crate::kit::Script;
 use crate::server_functions::policies::draw::DrawPolicy;
 
-/// The island, inside the element that stands in for it while the wasm is missing.
+/// Wraps the preview island in an element that fetches the preview from the server while the wasm isn't loaded.
 #[component]
 pub(super) fn LivePreview(
-    /// What the form says as it is rendered.
+    /// The form's content at the time of rendering.
     first: Draft,
 ) -> impl IntoView {
     let action = form::action::<DrawPolicy>();
@@ -29,10 +29,10 @@ pub(super) fn LivePreview(
     }
 }
 
-/// The preview as `public/server-preview.js` gets it. If the form can't be read, the script takes only the remarks.
+/// The preview fragment that `public/server-preview.js` fetches. If the form is invalid, the script uses only the
+/// remarks.
 #[component]
 pub fn PreviewAnswer(
-    /// What the form says now.
     draft: Draft,
 ) -> impl IntoView {
     let stale = Signal::stored(draft.preview.is_none());

@@ -1,4 +1,4 @@
-//! Who is told of a request that waits long.
+//! The editor's fields for reminders and escalation of pending requests.
 
 use governance::policy::PolicyBody;
 use leptos::prelude::*;

@@ -1,4 +1,4 @@
-//! What the policy that is being written would have done in the last 30 days.
+//! Shows how the draft policy would have affected the requests of the last 30 days.
 
 use governance::wire::replays::ReplayView;
 use leptos::prelude::*;
@@ -10,13 +10,13 @@ use crate::form;
 use crate::kit::{FormAnswer, Glyph, Icon};
 use crate::server_functions::policies::replay::ReplayPolicy;
 
-/// Shows what would have been gated. A replay reads a month of requests, so it is asked for by a button; without
-/// JavaScript the preview's button brings it along.
+/// Shows which past requests would have required approval. A replay reads a month of requests, so it runs only on a
+/// button click. Without JavaScript, it runs with the preview.
 #[component]
 pub(super) fn ReplayDraft(
-    /// The id of the form.
+    /// The form's element id.
     form: &'static str,
-    /// What the form as it is rendered would have done, if that was asked for.
+    /// The result at the time of rendering, if a replay was requested.
     first: Option<Result<ReplayView, Refused>>,
 ) -> impl IntoView {
     view! {
@@ -37,7 +37,7 @@ pub(super) fn ReplayDraft(
     }
 }
 
-/// The answer, or what it is about.
+/// Shows the replay's summary or error, or an explanation of the feature if no replay has run.
 #[component]
 pub fn ReplayAnswer(answer: Option<Result<ReplayView, Refused>>) -> impl IntoView {
     let says = match answer {

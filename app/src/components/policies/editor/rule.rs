@@ -1,4 +1,4 @@
-//! What a policy says in one sentence: which actions, where, how many approvals, and from whom.
+//! The editor's main card, which states a policy as one sentence: the actions, the target and the required approvals.
 
 use governance::Scope;
 use governance::policy::PolicyBody;
@@ -16,17 +16,17 @@ use crate::kit::{
     TextArea, TextInput,
 };
 
-/// The sentence, whose parts are fields, and what the policy is called. Where a new policy applies is part of it; one that is
-/// edited says where it's bound, and can be bound to one more place.
+/// The policy as a sentence made of form fields, plus its name and description. A new policy can choose a target to
+/// bind to. An existing policy lists its bindings and can add one more.
 #[component]
 pub(super) fn RuleCard(
     form: Typed,
     stored: PolicyBody,
     options: Options,
-    /// For a new policy.
+    /// `Some` when creating a policy.
     #[prop(optional_no_strip)]
     start: Option<Start>,
-    /// Where a policy that is edited is bound.
+    /// The names of the resources that an existing policy is bound to.
     bound: Vec<String>,
 ) -> impl IntoView {
     let protects = form.value("protects", &protected_value(&stored));
@@ -52,7 +52,7 @@ pub(super) fn RuleCard(
     };
     let scope = form.value("scope", &stored.scope);
     let scope = if is_bound {
-        // A bound policy keeps its scope.
+        // A bound policy's scope can't change.
         view! { <input type="hidden" name="scope" value=scope /> }.into_any()
     } else {
         view! {
@@ -87,7 +87,7 @@ pub(super) fn RuleCard(
         }
     });
     let required = form.values("quorum.requiredTeamIds", &stored.quorum.required_team_ids);
-    // Before there is a team, the field for a new one says it all.
+    // Hide the team picker if there are no teams yet and the form offers to create one.
     let teams = (new_team.is_none() || !options.teams.is_empty() || !required.is_empty()).then(|| {
         let stored = stored.quorum.required_team_ids;
         view! { <People form name="quorum.requiredTeamIds" legend=t!(editor.required_teams_label) kind=Kind::Teams known=options.teams stored /> }

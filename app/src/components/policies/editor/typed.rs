@@ -1,3 +1,3 @@
-//! The form's values, shared by all the fields.
+//! Re-exports [`Typed`], the handle through which the editor's fields read submitted values and errors.
 
 pub(super) use crate::form::Typed;

@@ -1,4 +1,4 @@
-//! The fields of an action.
+//! The form fields of a custom action.
 
 use governance::Scope;
 use governance::action::{ActionBody, ActionType, Risk};
@@ -15,10 +15,10 @@ use crate::kit::{
 };
 use crate::server_functions::actions::ShowHeadline;
 
-/// The id of the form, whose example follows what is typed.
+/// The headline preview refers to the form by this id.
 pub const ACTION_FORM: &str = "own-action";
 
-/// The fields with their labels, in the order of the form.
+/// Field names and labels, in form order.
 pub const ACTION_LABELS: [(&str, &str); 8] = [
     ("key", t!(own_actions.key)),
     ("name", t!(own_actions.name)),
@@ -30,17 +30,16 @@ pub const ACTION_LABELS: [(&str, &str); 8] = [
     ("payloadSchema", t!(own_actions.schema)),
 ];
 
-/// How long the example waits for the next key, in milliseconds.
+/// The delay after a keystroke before the headline preview updates.
 const PAUSE: u32 = 200;
 
-/// An example of a schema.
 const SCHEMA: &str = r#"{ "type": "object", "required": ["record"] }"#;
 
-/// All fields of an action. The key can be chosen for a new one only.
+/// The fields of a custom action. The key is editable only for a new action.
 #[component]
 pub fn ActionFields(
     form: Typed,
-    /// The stored action; none while it is created.
+    /// `None` when creating an action.
     #[prop(optional_no_strip)]
     stored: Option<ActionBody>,
 ) -> impl IntoView {
@@ -74,7 +73,7 @@ pub fn ActionFields(
     let risks = [Risk::Medium, Risk::High, Risk::Critical];
     let risks = risks.map(|risk| Choice::new(risk.word(), capital(risk.word()))).to_vec();
     let kinds = ActionType::ALL.map(|kind| Choice::new(kind.word(), capital(kind.word()))).to_vec();
-    // The narrowest first: it's what most actions need.
+    // List the narrowest target first, because most actions use it.
     let targets = Scope::ALL.into_iter().rev().map(|target| Choice::new(target.word(), title(target))).collect();
     let (name, verb, chosen) = (typed.name.clone(), typed.verb.clone(), typed.targets.clone());
     let schema = stored.payload_schema.as_ref().and_then(|schema| serde_json::to_string_pretty(schema).ok());
@@ -154,7 +153,6 @@ pub fn ActionFields(
     }
 }
 
-/// What a new action starts with.
 fn usual() -> ActionBody {
     ActionBody {
         risk: Risk::High.word().to_owned(),

@@ -1,4 +1,4 @@
-//! How requests for an action read.
+//! Previews the headline of requests for a custom action.
 
 use governance::action::ActionBody;
 use leptos::prelude::*;
@@ -6,7 +6,7 @@ use words::view;
 
 use crate::actions::example_target;
 
-/// The headline of a request for the action, on a target that it can have.
+/// Shows the action's headline with an example target.
 #[component]
 pub fn HeadlineExample(action: ActionBody) -> impl IntoView {
     match action.check() {

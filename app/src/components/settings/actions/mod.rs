@@ -1,4 +1,4 @@
-//! Actions that the organization defines itself.
+//! Components to manage the organization's custom actions.
 
 mod fields;
 mod headline;

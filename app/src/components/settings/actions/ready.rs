@@ -1,4 +1,4 @@
-//! Ready-made actions.
+//! The catalog of ready-made actions that an organization can enable.
 
 use governance::action::{Actions, Definition, ready_made};
 use leptos::prelude::*;
@@ -9,10 +9,11 @@ use crate::form;
 use crate::kit::{Button, Card, Cell, Column, Form, Glyph, Row, Size, Table, VisuallyHidden};
 use crate::server_functions::actions::SwitchOnAction;
 
-/// Each ready-made action that the organization doesn't have, with a button that defines it. Nothing once it has all.
+/// Lists the ready-made actions that aren't enabled yet, each with a button to enable it. Renders nothing if all are
+/// enabled.
 #[component]
 pub fn ReadyActions(
-    /// The organization's actions.
+    /// The organization's existing actions.
     known: Actions,
 ) -> impl IntoView {
     let missing = ready_made().into_iter().filter(|ready| known.definition(ready.action).is_none());

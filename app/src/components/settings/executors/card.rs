@@ -1,4 +1,4 @@
-//! The section "Execution" on the settings page of a project or a cluster.
+//! The "Execution" section on the settings page of a project or cluster.
 
 use governance::Place;
 use governance::execution::LIMIT_DEFAULT;
@@ -18,17 +18,18 @@ use crate::server_functions::executors::{CreateExecutor, DeleteExecutor, RotateE
 
 const SAYS: &str = t!(executors.description);
 
-/// Who carries out what is approved at a place.
+/// The executor of a project or cluster, with its recent executions.
 #[derive(Clone, Debug)]
 pub struct Executing {
+    /// The project or cluster.
     pub place: Place,
-    /// `None` for the callers.
+    /// `None` if requesters run their own requests.
     pub executor: Option<ExecutorView>,
-    /// The executor's last executions, the newest first.
+    /// Newest first.
     pub last: Vec<ExecutionRow>,
 }
 
-/// By callers, or by a webhook with its address, actions, time limit, secret and last executions.
+/// Shows a form to add an executor, or the existing executor's settings, secret and recent executions.
 #[component]
 pub fn ExecutionSection(executing: Executing, moment: Moment) -> impl IntoView {
     let Executing { place, executor, last } = executing;

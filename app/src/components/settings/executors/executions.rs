@@ -1,4 +1,4 @@
-//! Executions: how they stand, and the last ones of an executor.
+//! The status badge of an execution, and the table of an executor's recent executions.
 
 use governance::execution::ExecutionState;
 use governance::wire::executors::{ExecutionRow, ExecutionView};
@@ -11,11 +11,10 @@ use crate::kit::{Badge, Cell, Column, Glyph, Row, Table, Tone};
 use crate::moment::Moment;
 use crate::status::sentence;
 
-/// Where an execution stands.
 #[component]
 pub fn ExecutionBadge(
     state: ExecutionState,
-    /// How often it was handed over.
+    /// The number of attempts to send the request to the executor.
     attempts: u32,
 ) -> impl IntoView {
     let (tone, icon, says) = match state {
@@ -30,7 +29,7 @@ pub fn ExecutionBadge(
     view! { <Badge tone icon plain=true>{says}</Badge> }
 }
 
-/// What the executor answered last, or what stood in the way, as a sentence; `None` where there is neither.
+/// Describes the last error, or else the executor's last HTTP status. Returns `None` if there is neither.
 pub fn last_answer(execution: &ExecutionView) -> Option<String> {
     match (&execution.last_error, execution.last_status) {
         (Some(error), _) => Some(sentence(error)),
@@ -39,8 +38,7 @@ pub fn last_answer(execution: &ExecutionView) -> Option<String> {
     }
 }
 
-/// What there is to say of an execution on one line: why it was given up, what was reported of it, otherwise the last
-/// answer.
+/// Summarizes an execution in one line: the reason for giving up and the executor's report, or else its last response.
 fn came_of(execution: &ExecutionView) -> String {
     let reported = Some(one_line(&execution.detail)).filter(|detail| !detail.is_empty());
     match (&execution.given_up, reported) {
@@ -51,7 +49,7 @@ fn came_of(execution: &ExecutionView) -> String {
     }
 }
 
-/// The last executions of an executor, the newest first.
+/// Lists an executor's recent executions, newest first.
 #[component]
 pub fn ExecutionTable(executions: Vec<ExecutionRow>, moment: Moment) -> impl IntoView {
     let columns = [t!(executors.request), t!(executors.state), t!(executors.result), t!(executors.approved)]

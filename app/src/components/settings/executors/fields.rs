@@ -1,4 +1,4 @@
-//! The fields of an executor.
+//! The form fields of an executor.
 
 use governance::action::Definition;
 use governance::wire::executors::ExecutorChange;
@@ -10,7 +10,7 @@ use crate::actions;
 use crate::form::Typed;
 use crate::kit::{CheckboxGroup, Choice, ChoiceLayout, ChoiceSearch, Field, FormRow, NumberInput, TextInput};
 
-/// URL, time limit and actions.
+/// Fields for the executor's URL, time limit and actions.
 #[component]
 pub fn ExecutorFields(
     form: Typed,
@@ -19,7 +19,7 @@ pub fn ExecutorFields(
 ) -> impl IntoView {
     let known = actions::known();
     let callers = known.all().filter(|definition| definition.action.executor() == Executor::Caller);
-    // Those that everyone has need no headings.
+    // Show group headings only if the organization has custom actions.
     let has_own = known.all().any(|definition| definition.category() == Category::Custom);
     let choice = |definition: &Definition| {
         let key = definition.action.key();

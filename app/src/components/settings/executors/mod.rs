@@ -1,4 +1,4 @@
-//! Who carries out what is approved: callers, or a webhook.
+//! Settings for running approved requests, either by their requesters or by an executor webhook.
 
 mod card;
 mod executions;
@@ -8,7 +8,7 @@ pub use card::{Executing, ExecutionSection};
 pub use executions::{ExecutionBadge, ExecutionTable, last_answer};
 pub use fields::ExecutorFields;
 
-/// The form's fields, as the reader knows them.
+/// Field names and labels, for the error summary.
 const LABELS: [(&str, &str); 3] = [
     ("url", t!(executors.url)),
     ("actions", t!(executors.actions)),

@@ -1,4 +1,4 @@
-//! What a policy that nobody has saved would do: the same value on the server and in the browser.
+//! Previews what an unsaved policy would do. The server and the browser compute the same result.
 
 use crate::action::Actions;
 use crate::evaluation::{Outlook, finish, for_every_requester, outlook};
@@ -17,26 +17,26 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// How many days ahead it looks.
+/// The number of days that the preview looks ahead.
 const DAYS: u32 = 7;
 
-/// A form as far as it can be read: what the policy would do, and what stands in the way of saving it.
+/// The preview of a policy form, with the validation errors that prevent saving it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draft {
-    /// Absent while a field that it depends on cannot be read.
+    /// `None` while a field that the preview depends on is invalid.
     pub preview: Option<Preview>,
     pub problems: FieldErrors,
 }
 
 impl Draft {
-    /// Reads a form. A missing name or scope is a problem, but no reason to show nothing: neither
-    /// changes when the policy applies or who can approve. Nor do reminders, which are left out of what is shown while
-    /// something is wrong with them.
+    /// Validates a policy form and previews it. A missing name or scope is reported but doesn't prevent the preview,
+    /// because neither affects when the policy applies or who can approve. Invalid reminders are left out of the
+    /// preview.
     pub fn of(body: &PolicyBody, roster: &Roster, known: &Actions, organization_zone: Tz, now: Timestamp) -> Self {
         Self::by(&ZoneDatabase, body, roster, known, organization_zone, now)
     }
 
-    /// The same with local times from elsewhere.
+    /// Like [`Self::new`], but takes local times from `clocks` instead of the built-in zone database.
     pub fn by(
         clocks: &impl Clocks,
         body: &PolicyBody,
@@ -49,7 +49,7 @@ impl Draft {
         match body.check_for_save(roster, known) {
             Ok(template) => Self { preview: draw(&template), problems: FieldErrors::default() },
             Err(problems) => {
-                // Nor does whom it tells of requests that wait long.
+                // Invalid reminders don't prevent the preview either.
                 let unread = problems.0.iter().any(|problem| problem.field.starts_with("reminders."));
                 let drawn = PolicyBody {
                     reminders: body.reminders.clone().filter(|_| !unread),
@@ -64,52 +64,53 @@ impl Draft {
     }
 }
 
-/// What a policy would do.
+/// A summary of when a policy would apply and who could approve.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Preview {
     /// The whole policy in one sentence.
     pub sentence: String,
     pub when: When,
-    /// Who can approve now, by the ground on which they may.
+    /// The members who can approve now, grouped by the reason they're eligible.
     pub approvers: Vec<Approving>,
-    /// Why the present members could not satisfy it; empty when they could.
+    /// The reasons why the current members can't satisfy the policy. Empty if they can.
     pub infeasible: Vec<String>,
-    /// Members whose requests no one could approve, in sentences.
+    /// Sentences that name the members whose requests no one could approve.
     pub in_vain: Vec<String>,
-    /// Whether these are everyone who can open requests, such as an owner who is alone.
+    /// Whether `in_vain` covers everyone who can open requests, such as a sole owner.
     pub in_vain_for_all: bool,
-    /// A smallest set of members who would satisfy it, in words; absent when nobody does.
+    /// A description of a smallest set of members who would satisfy the policy. `None` if there is no such set.
     pub smallest: Option<String>,
 }
 
-/// When it applies, by its conditions of time.
+/// The days and hours at which a policy's time conditions apply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct When {
     pub zone: Tz,
     pub week: Week,
     pub lines: Vec<WeekLine>,
-    /// How days and hours are combined, and the week of the other choice where it differs.
+    /// The rule that combines the day and hour conditions.
     pub time_match: TimeMatch,
+    /// The week under the other `time_match` rule, if it differs.
     pub other: Option<Week>,
-    /// Whether it applies now, in words.
+    /// A sentence that says whether the policy applies now.
     pub now: String,
-    /// The spans of the coming days in words, each with how long it lasts.
+    /// The periods in the coming days in which the policy applies, as pairs of description and duration.
     pub spans: Vec<(String, String)>,
-    /// Changes of the clock in that time, in words.
+    /// Descriptions of the daylight saving changes in the coming days.
     pub changes: Vec<String>,
 }
 
-/// Members who can approve on the same ground.
+/// Members who are eligible to approve for the same reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approving {
-    /// "member of SRE".
+    /// The reason, such as "member of SRE".
     pub ground: String,
-    /// Their names, in alphabetical order.
+    /// The members' names, in alphabetical order.
     pub names: Vec<String>,
 }
 
 impl Preview {
-    /// What `template` would do at `now`, by the roster as it is.
+    /// Previews `template` at `now` with the current roster.
     pub fn of(
         template: &Template,
         roster: &Roster,
@@ -118,7 +119,7 @@ impl Preview {
         clocks: &impl Clocks,
         now: Timestamp,
     ) -> Self {
-        // Nobody has given it an id yet, and nothing that is asked here depends on one.
+        // An unsaved policy has no id, and the preview doesn't depend on one.
         let policy = Policy { id: TemplateId(Uuid::nil()), version: 1, template: template.clone() };
         let Outlook { infeasible, in_vain } = outlook(&policy, roster);
         let openers = || roster.members().filter(|member| roster.may(member.id, Permission::RequestsOpen)).count();
@@ -135,7 +136,7 @@ impl Preview {
         }
     }
 
-    /// How many can approve.
+    /// Returns the number of members who can approve.
     pub fn count(&self) -> usize {
         self.approvers.iter().map(|group| group.names.len()).sum()
     }
@@ -169,7 +170,7 @@ impl When {
     }
 }
 
-/// Everyone who can approve, named grounds first and those with fewer people before those with more.
+/// Groups all eligible approvers by the reason they're eligible, smallest group first.
 fn approving(policy: &Policy, roster: &Roster) -> Vec<Approving> {
     let mut groups: Vec<(Ground, Approving)> = Vec::new();
     for (member, ground) in eligible(policy, None, roster) {

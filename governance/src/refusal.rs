@@ -1,5 +1,5 @@
-//! Every reason for a no. Programs rely on the sentences of docs/rules.md, section 13. No HTTP here: the doors
-//! map a refusal to a status in one table.
+//! The reasons for refusing an operation. Clients rely on the messages in docs/rules.md, section 13. HTTP handlers map
+//! a refusal to a status code in one table outside this crate.
 
 use crate::ids::RequestId;
 use crate::people::Permission;
@@ -16,9 +16,9 @@ use thiserror::Error;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Violation {
-    /// Kebab-case and stable: for machines.
+    /// A stable, machine-readable code in kebab-case.
     pub code: String,
-    /// A sentence, for people.
+    /// A human-readable sentence.
     pub message: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<String>,
@@ -33,7 +33,6 @@ impl Violation {
         }
     }
 
-    /// The code of [`Violation::reason_required`].
     const REASON: &str = "reason-required";
 
     /// A matched policy requires a reason, and none was given.
@@ -42,15 +41,15 @@ impl Violation {
         Self::new(Self::REASON, says, Some(policy))
     }
 
-    /// Whether it holds as soon as a reason is given.
+    /// Returns whether giving a reason would resolve this violation.
     pub fn is_of_reason(&self) -> bool {
         self.code == Self::REASON
     }
 
-    /// The code for jobs of which no one knows, or no one proved, who started them.
+    /// The code for a job whose starter is unknown or unproved.
     const TRIGGER: &str = "unknown-trigger";
 
-    /// A matched policy blocks jobs that no known member started. `told` is the name that the caller gave.
+    /// A matched policy blocks jobs that no known member started. `reported_name` is the starter that the caller named.
     pub fn unknown_trigger(policy: &Policy, told: Option<&str>) -> Self {
         let why = match told {
             Some("") => t!(refusals.trigger_not_in_token).to_owned(),
@@ -67,160 +66,158 @@ impl Violation {
         Self::new(Self::TRIGGER, says, Some(policy))
     }
 
-    /// The environment is frozen. `event::frozen` takes this sentence apart in stored events, so it stays in the code.
+    /// The environment is frozen. `event::frozen` parses this message in stored events, so its text is hard-coded.
     pub fn environment_frozen(environment: &Environment, freeze: &Freeze) -> Self {
         let because = if freeze.reason.is_empty() { String::new() } else { format!(": {}", freeze.reason) };
         Self::new("environment-frozen", format!("{} is frozen{because}", environment.name), None)
     }
 
-    /// What the caller is about to execute is not what was approved.
+    /// The payload that the caller is about to run differs from the approved one.
     pub fn payload_mismatch() -> Self {
         Self::new("payload-mismatch", t!(refusals.payload_mismatch), None)
     }
 
-    /// A policy that was satisfied is so no longer.
+    /// A policy that was satisfied no longer is.
     pub fn quorum_lost(policy: &Policy, missing: &str) -> Self {
         let says = t!(refusals.quorum_lost, policy = policy.template.name, missing);
         Self::new("quorum-lost", says, Some(policy))
     }
 
-    /// A policy applies now that did not when the request was opened.
+    /// A policy applies now that didn't apply when the request was opened.
     pub fn policy_added(policy: &Policy) -> Self {
         let says = t!(refusals.policy_added, policy = policy.template.name);
         Self::new("policy-added", says, Some(policy))
     }
 
-    /// A newer request for the same has run since this one was approved.
+    /// A newer request for the same action and target has run since this one was approved.
     pub fn newer_released(newer: u64) -> Self {
         let says = t!(refusals.newer_released, newer);
         Self::new(Self::NEWER_RELEASED, says, None)
     }
 
-    /// The code of [`Violation::newer_released`].
     const NEWER_RELEASED: &str = "newer-released";
 
-    /// Whether somebody can allow the request to run all the same ([`Violation::newer_released`]).
+    /// Returns whether this is [`Violation::newer_released`], which someone can override to run the request anyway.
     pub fn is_newer_released(&self) -> bool {
         self.code == Self::NEWER_RELEASED
     }
 
-    /// The break-glass session on which the approval rests has ended, or covers it no longer.
+    /// The break-glass session that approved the request has ended or no longer covers it.
     pub fn session_over() -> Self {
         let says = t!(refusals.break_glass_over);
         Self::new("break-glass-over", says, None)
     }
 
-    /// What the request is aimed at is gone.
+    /// The request's target was deleted.
     pub fn target_gone() -> Self {
         Self::new("target-gone", t!(refusals.target_gone), None)
     }
 
-    /// A webhook executor runs the request, so nobody else can claim it.
+    /// A webhook executor runs the request, so no one else can claim it.
     pub fn executor_in_charge(of: &str) -> Self {
         let refusal = Refusal::ExecutorInCharge(of.to_owned());
         Self::new(refusal.code(), refusal.to_string(), None)
     }
 
-    /// Whether it can pass while the request stays as it is: a freeze ends, and people approve again.
+    /// Returns whether the violation can clear without a change to the request: a freeze ends, or people approve again.
     pub fn can_pass(&self) -> bool {
         matches!(self.code.as_str(), "environment-frozen" | "quorum-lost")
     }
 
-    /// Whether the request can never run because of it.
+    /// Returns whether the violation prevents the request from ever running.
     pub fn is_final(&self) -> bool {
         matches!(self.code.as_str(), "break-glass-over" | "target-gone")
     }
 }
 
-/// A no to an act that was understood.
+/// The reason why a well-formed operation was refused.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Refusal {
-    /// The request does not exist here, or was cancelled.
+    /// The request doesn't exist in this organization, or was cancelled.
     #[error("{}", t!(refusals.request_not_found))]
     RequestNotFound,
     /// The reviewer is eligible for none of the matched policies.
     #[error("{}", t!(refusals.not_eligible))]
     NotEligible,
-    /// One review per member per request.
+    /// Each member can review a request only once.
     #[error("{}", t!(refusals.already_reviewed))]
     AlreadyReviewed,
-    /// A review, retraction or cancellation comes too late.
+    /// The request is in a state that no longer allows a review, retraction or cancellation.
     #[error("{}", t!(refusals.closed, state = .0.phrase()))]
     Closed(StateName),
-    /// An approval of a request although a newer one asks for the same, by somebody who did not say that
-    /// they know of it.
+    /// A newer request supersedes this one, and the approver didn't acknowledge it.
     #[error("{}", t!(refusals.superseded, newer = by))]
     Superseded {
-        /// The number of the newest.
+        /// The number of the newest superseding request.
         by: u64,
         id: RequestId,
     },
-    /// It must be confirmed with a second factor at that moment, and wasn't.
+    /// The operation must be confirmed with a second factor, and wasn't.
     #[error("{}", t!(refusals.step_up_required))]
     StepUpRequired,
-    /// A nudge comes too early; holds how long it has to wait.
+    /// The request is too recent to nudge. Holds the time left to wait.
     #[error("{}", t!(refusals.not_stale, duration = length_in_words(*.0)))]
     NotStale(TimeDelta),
-    /// A nudge too soon after the last; holds how long it has to wait.
+    /// The last nudge was too recent. Holds the time left to wait.
     #[error("{}", t!(refusals.nudged_recently, duration = length_in_words(*.0)))]
     TooSoon(TimeDelta),
-    /// A nudge of a request that nobody can finish; holds why.
+    /// No other member can help to approve the request. Holds the explanation.
     #[error("{}", t!(refusals.no_one_to_nudge, reason = .0))]
     NobodyToNudge(String),
-    /// A claim needs an approved request.
+    /// Only an approved request can be claimed.
     #[error("{}", t!(refusals.not_approved, state = .0.phrase()))]
     NotApproved(StateName),
-    /// Somebody else was first.
+    /// Someone else claimed the request first.
     #[error("{}", t!(refusals.already_claimed))]
     AlreadyClaimed,
-    /// A claim by a caller of what an executor carries out, or a report on it; holds which, in words.
+    /// A caller tried to claim or report on a request that an executor runs. Holds the executor's project or cluster.
     #[error("{}", t!(refusals.executor_in_charge, place = .0))]
     ExecutorInCharge(String),
-    /// A report to a callback whose execution has ended.
+    /// The callback's execution has already ended.
     #[error("{}", t!(refusals.callback_spent))]
     CallbackSpent,
-    /// The result belongs to another claim, or there is none.
+    /// The reported result doesn't belong to the request's claim, or the request has no claim.
     #[error("{}", t!(refusals.claim_not_found))]
     ClaimNotFound,
-    /// There is no approval of one's own to take back.
+    /// The member has no approval to retract.
     #[error("{}", t!(refusals.nothing_to_retract))]
     NothingToRetract,
-    /// A re-evaluation of a request whose policies are in their current versions.
+    /// The request can't be re-evaluated, because its policies are already at their current versions.
     #[error("{}", t!(refusals.nothing_newer))]
     NothingNewer,
-    /// One active break-glass session a member; holds how long it lasts.
+    /// The member already has an active break-glass session. Holds the session's remaining time.
     #[error("{}", t!(refusals.session_active, duration = length_in_words(*.0)))]
     SessionActive(TimeDelta),
-    /// A break-glass session too soon after the last; holds how long it has to wait.
+    /// The member's last break-glass session was too recent. Holds the time left to wait.
     #[error("{}", t!(refusals.session_pause, duration = length_in_words(*.0)))]
     SessionPause(TimeDelta),
-    /// Overdue reviews of the member's earlier break-glass sessions block the next one; holds those
-    /// sessions, the oldest first.
+    /// Overdue reviews of the member's earlier break-glass sessions block the next one. Holds those sessions, oldest
+    /// first.
     #[error("{}", overdue_in_words(.0, t!(refusals.whose_yours)))]
     ReviewsOwed(Vec<Owed>),
-    /// A break-glass session that is over cannot be revoked.
+    /// The break-glass session has already ended, so it can't be revoked.
     #[error("{}", t!(refusals.session_over))]
     SessionOver,
-    /// A break-glass session is reviewed once it is over.
+    /// The break-glass session is still active, so it can't be reviewed yet.
     #[error("{}", t!(refusals.session_still_active))]
     SessionRuns,
-    /// Break-glass sessions are reviewed by others than their holder.
+    /// A holder can't review their own break-glass session.
     #[error("{}", t!(refusals.own_session))]
     OwnSession,
-    /// A follow-up is done once.
+    /// The follow-up is already done.
     #[error("{}", t!(refusals.follow_up_done))]
     FollowUpDone,
-    /// The act needs a permission that the caller lacks.
+    /// The caller lacks this permission.
     #[error("{}", t!(refusals.missing_permission, permission = .0.key()))]
     MayNot(Permission),
-    /// Governance checks that do not hold, all at once.
+    /// All governance checks that failed.
     #[error("{}", t!(refusals.policy_violations))]
     Violations(Vec<Violation>),
 }
 
 impl Refusal {
-    /// Why a member may not start a break-glass session, in words that others read, too: they name the member
-    /// where [`Refusal`] says "you".
+    /// Explains to other readers why `member` can't start a break-glass session. The message names the member instead
+    /// of saying "you".
     pub fn about(&self, member: &str) -> String {
         match self {
             Self::SessionActive(left) => {
@@ -233,7 +230,7 @@ impl Refusal {
         }
     }
 
-    /// Kebab-case and stable: for machines.
+    /// Returns a stable, machine-readable code in kebab-case.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::RequestNotFound => "request-not-found",
@@ -265,7 +262,7 @@ impl Refusal {
     }
 }
 
-/// That these sessions ("your", "Ana's") are overdue for review, and what to do.
+/// Formats the message for overdue session reviews. `whose` is a possessive, such as "your" or "Ana's".
 fn overdue_in_words(owed: &[Owed], whose: &str) -> String {
     let ended = owed.iter().map(|owed| owed.ended_at.format("%-d %B %Y at %H:%M UTC").to_string());
     let ended = ended.collect::<Vec<_>>().join(" and ");

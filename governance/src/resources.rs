@@ -1,4 +1,4 @@
-//! What actions are aimed at: projects, environments, clusters, and targets among them.
+//! Projects, environments and clusters, and the targets that refer to them.
 
 mod finding;
 mod labels;
@@ -16,16 +16,15 @@ use crate::shared::Shared;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A project.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Project {
     pub id: ProjectId,
-    /// What stands in addresses and in pipelines; unique in the organization.
+    /// The identifier used in URLs and pipelines. Unique in the organization.
     pub slug: String,
     pub name: String,
 }
 
-/// Why, when and by whom an environment was frozen.
+/// The time, author and reason of an environment's freeze.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -41,26 +40,25 @@ pub struct Freeze {
 pub struct Environment {
     pub id: EnvironmentId,
     pub project: ProjectId,
-    /// Unique in the project; conditions name it.
+    /// Unique in the project. Policy conditions match on this name.
     pub name: String,
-    /// The cluster that hosts it.
+    /// The cluster that hosts the environment.
     pub cluster: Option<ClusterId>,
     pub freeze: Option<Freeze>,
 }
 
-/// A cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cluster {
     pub id: ClusterId,
-    /// What stands in addresses and in pipelines; unique in the organization.
+    /// The identifier used in URLs and pipelines. Unique in the organization.
     pub slug: String,
     pub name: String,
-    /// The environment name that conditions see for targets that name the cluster alone.
+    /// The environment name that conditions use for targets that name only this cluster.
     pub environment: Option<String>,
 }
 
-/// What an action is aimed at. All empty: the organization. An environment always comes with
-/// its project.
+/// The resource that an action applies to, or the organization if all fields are empty. An environment always comes
+/// with its project.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Target {
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -75,13 +73,12 @@ impl Target {
     /// The organization as a whole.
     pub const ORGANIZATION: Self = Self { project: None, environment: None, cluster: None };
 
-    /// An environment of its project.
     pub const fn of(environment: &Environment) -> Self {
         Self { project: Some(environment.project), environment: Some(environment.id), cluster: None }
     }
 }
 
-/// The resources of one organization, as of one instant. Copies share what they hold.
+/// A snapshot of one organization's resources. Clones share the data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Directory(Shared<Resources>);
 
@@ -92,14 +89,13 @@ struct Resources {
     clusters: BTreeMap<ClusterId, Cluster>,
     /// Other names of a project, an environment or a cluster, as pipelines and other systems write them.
     aliases: BTreeMap<Place, Vec<String>>,
-    /// What can be done to them.
+    /// The actions that can be requested.
     actions: Actions,
-    /// What environments and clusters are labelled with, where they have any labels.
+    /// The labels of environments and clusters. Resources without labels have no entry.
     labels: BTreeMap<Place, Labels>,
 }
 
 impl Directory {
-    /// A directory of these resources.
     pub fn new(
         projects: impl IntoIterator<Item = Project>,
         environments: impl IntoIterator<Item = Environment>,
@@ -115,45 +111,45 @@ impl Directory {
         }))
     }
 
-    /// The same in which these actions can be requested.
+    /// Sets the actions that can be requested.
     #[must_use]
     pub fn with_actions(mut self, actions: Actions) -> Self {
         self.0.actions = actions;
         self
     }
 
-    /// The actions that can be requested.
+    /// Returns the actions that can be requested.
     pub fn actions(&self) -> &Actions {
         &self.0.actions
     }
 
-    /// The same in which a resource has these other names.
+    /// Sets the other names of a resource.
     #[must_use]
     pub fn with_aliases(mut self, place: Place, aliases: Vec<String>) -> Self {
         self.0.aliases.insert(place, aliases);
         self
     }
 
-    /// The other names of a resource.
+    /// Returns the other names of a resource.
     pub fn aliases(&self, place: Place) -> &[String] {
         self.0.aliases.get(&place).map_or(&[], Vec::as_slice)
     }
 
-    /// The same with one more project.
+    /// Adds or replaces a project.
     #[must_use]
     pub fn with_project(mut self, project: Project) -> Self {
         self.0.projects.insert(project.id, project);
         self
     }
 
-    /// The same in which this environment stands as it is given.
+    /// Adds or replaces an environment.
     #[must_use]
     pub fn with_environment(mut self, environment: Environment) -> Self {
         self.0.environments.insert(environment.id, environment);
         self
     }
 
-    /// The same in which this cluster stands as it is given.
+    /// Adds or replaces a cluster.
     #[must_use]
     pub fn with_cluster(mut self, cluster: Cluster) -> Self {
         self.0.clusters.insert(cluster.id, cluster);
@@ -184,25 +180,24 @@ impl Directory {
         self.0.clusters.get(&id)
     }
 
-    /// The cluster at which a target stands: the one that it names, or the one that hosts its
-    /// environment.
+    /// Returns the cluster that the target names, or else the cluster that hosts its environment.
     pub fn cluster_of(&self, target: &Target) -> Option<ClusterId> {
         target.cluster.or_else(|| self.environment(target.environment?)?.cluster)
     }
 
-    /// Whether a target names the cluster that hosts its environment, which it could leave out.
+    /// Returns whether the target redundantly names the cluster that hosts its environment.
     pub fn names_host(&self, target: &Target) -> bool {
         target.cluster.is_some() && target.cluster == self.cluster_of(&Target { cluster: None, ..*target })
     }
 
-    /// A target together with the cluster at which it stands, as events remember it.
+    /// Returns the target with its cluster filled in, as events store it.
     #[must_use]
     pub fn placed(&self, target: Target) -> Target {
         Target { cluster: self.cluster_of(&target), ..target }
     }
 
-    /// The environment name that conditions compare: the environment's own, or for a target
-    /// without one the name that its cluster counts as (docs/rules.md, section 4).
+    /// Returns the environment name that conditions compare: the environment's own, or the cluster's environment name
+    /// if the target has no environment (docs/rules.md, section 4).
     pub fn environment_name(&self, target: &Target) -> Option<&str> {
         match target.environment {
             Some(id) => self.environment(id).map(|environment| environment.name.as_str()),
@@ -210,14 +205,14 @@ impl Directory {
         }
     }
 
-    /// The environment that a target names, where it is frozen. Whether that blocks an action, its
-    /// [`Definition`] says.
+    /// Returns the target's environment and its freeze, if it's frozen. An action's [`Definition`] says whether a
+    /// freeze blocks it.
     pub fn freeze(&self, target: &Target) -> Option<(&Environment, &Freeze)> {
         let environment = self.environment(target.environment?)?;
         Some((environment, environment.freeze.as_ref()?))
     }
 
-    /// A target in words: "api / production", "eu-1", "the organization".
+    /// Returns the target's display name, such as "api / production", "eu-1" or "the organization".
     pub fn name(&self, target: &Target) -> String {
         let mut parts = Vec::new();
         if let Some(project) = target.project {
@@ -234,8 +229,8 @@ impl Directory {
         if name.is_empty() { t!(resources.organization).to_owned() } else { name }
     }
 
-    /// Whether a target suits an action: it names what the action is aimed at, and its parts fit
-    /// together. Errors name the fields `target.project`, `target.environment`, `target.cluster`.
+    /// Checks that the target is of a kind that the action accepts, and that its parts are consistent. Errors are
+    /// reported on the fields `target.project`, `target.environment` and `target.cluster`.
     pub fn check(&self, action: Action, target: &Target) -> Result<(), FieldErrors> {
         let mut errors = FieldErrors::default();
         match self.actions().definition(action) {
@@ -258,7 +253,7 @@ impl Directory {
         errors.or(())
     }
 
-    /// Whether a target is of a kind that an action can have.
+    /// Adds errors if the target isn't of a kind that the action accepts.
     fn check_kind(&self, definition: &Definition, target: &Target, errors: &mut FieldErrors) {
         let name = &definition.name;
         let [kind] = *definition.targets else {
@@ -296,7 +291,7 @@ impl Directory {
         }
     }
 
-    /// Whether an action that can only be aimed at this kind could have this target.
+    /// Returns whether the target is valid for an action that accepts only this kind of target.
     fn is_of(&self, kind: Scope, target: &Target) -> bool {
         match kind {
             Scope::Organization => *target == Target::ORGANIZATION,

@@ -1,5 +1,5 @@
-//! A small cast for tests, documentation and component snapshots: a company with four teams, a
-//! project `api` with staging and production, and a cluster that hosts production.
+//! Sample data for tests, documentation and component snapshots: a company with four teams, a project `api` with
+//! staging and production, and a cluster that hosts production.
 
 use crate::break_glass::Sessions;
 use crate::ids::{BindingId, ClusterId, EnvironmentId, MemberId, OrgRoleId, ProjectId, RequestId, TeamId, TemplateId};
@@ -17,38 +17,38 @@ const fn id(number: u128) -> Uuid {
     Uuid::from_u128(number)
 }
 
-/// Leads SRE.
+/// A member of SRE, and a tech lead.
 pub const ANA: MemberId = MemberId(id(1));
-/// In SRE and platform.
+/// A member of SRE and platform.
 pub const BO: MemberId = MemberId(id(2));
-/// In platform.
+/// A member of platform.
 pub const CY: MemberId = MemberId(id(3));
-/// In security.
+/// A member of security.
 pub const DI: MemberId = MemberId(id(4));
-/// In no team; opens most requests.
+/// A member without a team, who opens most requests.
 pub const EL: MemberId = MemberId(id(5));
 pub const SRE: TeamId = TeamId(id(21));
 pub const PLATFORM: TeamId = TeamId(id(22));
 pub const SECURITY: TeamId = TeamId(id(23));
-/// Has no members.
+/// A team without members.
 pub const DATA: TeamId = TeamId(id(24));
-/// May open and review.
+/// The role that can open and review requests.
 pub const MEMBER: OrgRoleId = OrgRoleId(id(31));
-/// Carries no permission; held by Ana.
+/// A role without permissions, held by Ana.
 pub const TECH_LEAD: OrgRoleId = OrgRoleId(id(32));
-/// May do everything; held by Di.
+/// The role with all permissions, held by Di.
 pub const OWNER: OrgRoleId = OrgRoleId(id(33));
 pub const API: ProjectId = ProjectId(id(41));
 pub const STAGING: EnvironmentId = EnvironmentId(id(51));
 pub const PRODUCTION: EnvironmentId = EnvironmentId(id(52));
 pub const EU_1: ClusterId = ClusterId(id(61));
 
-/// A Wednesday, at noon.
+/// Returns noon UTC on a fixed Wednesday.
 pub fn noon() -> Timestamp {
     "2026-01-07T12:00:00Z".parse().unwrap_or_default()
 }
 
-/// Everyone.
+/// Returns all sample members, teams and roles.
 pub fn roster() -> Roster {
     let member = |id: MemberId, name: &str, teams: &[TeamId], roles: &[OrgRoleId]| Member {
         id,
@@ -82,7 +82,7 @@ pub fn roster() -> Roster {
     )
 }
 
-/// The project, its environments and the cluster.
+/// Returns the sample project, its environments and the cluster.
 pub fn directory() -> Directory {
     let environment =
         |id, name: &str, cluster| Environment { id, project: API, name: name.to_owned(), cluster, freeze: None };
@@ -93,7 +93,7 @@ pub fn directory() -> Directory {
     )
 }
 
-/// A policy that protects every action and asks for this quorum, always.
+/// Builds a policy that requires this quorum for every action at all times.
 pub fn policy(number: u128, name: &str, scope: Scope, quorum: Quorum) -> Policy {
     Policy {
         id: TemplateId(id(100 + number)),
@@ -115,13 +115,12 @@ pub fn policy(number: u128, name: &str, scope: Scope, quorum: Quorum) -> Policy 
     }
 }
 
-/// An enforced binding.
+/// Builds an enforced binding.
 pub fn binding(number: u128, policy: &Policy, place: Place) -> Binding {
     Binding { id: BindingId(id(200 + number)), policy: policy.id, place, mode: Mode::Enforce }
 }
 
-/// A gate that is bound to production: two approvals from two teams, one from SRE,
-/// one from a tech-lead.
+/// Returns the production policy: two approvals from two teams, including one from SRE and one from a tech lead.
 pub fn production_gate() -> Policy {
     let quorum = Quorum {
         min_approvals: 2,
@@ -133,7 +132,7 @@ pub fn production_gate() -> Policy {
     policy(1, "Production Deploy Gate", Scope::Environment, quorum)
 }
 
-/// The same gate as it is written in a form or a file.
+/// Returns the production policy as it's written in a form or a file.
 pub fn production_gate_body() -> PolicyBody {
     PolicyBody {
         name: "Production Deploy Gate".into(),
@@ -157,7 +156,7 @@ pub fn production_gate_body() -> PolicyBody {
     }
 }
 
-/// The facts with these policies bound as told.
+/// Returns the sample facts with each policy bound to its place.
 pub fn facts_with(policies: impl IntoIterator<Item = (Policy, Place)>) -> Facts {
     let mut set = PolicySet::default();
     for (number, (policy, place)) in policies.into_iter().enumerate() {
@@ -173,15 +172,15 @@ pub fn facts_with(policies: impl IntoIterator<Item = (Policy, Place)>) -> Facts 
     }
 }
 
-/// The facts with the production gate in force.
+/// Returns the sample facts with the production policy enforced.
 pub fn facts() -> Facts {
     facts_with([(production_gate(), Place::Environment(PRODUCTION))])
 }
 
-/// The environment production of the project `api`.
+/// The `production` environment of the project `api`.
 pub const TO_PRODUCTION: Target = Target { project: Some(API), environment: Some(PRODUCTION), cluster: None };
 
-/// El asks to deploy a release to production.
+/// Returns El's request to deploy a release to production.
 pub fn request_input() -> RequestInput {
     RequestInput {
         id: RequestId(id(301)),

@@ -1,20 +1,19 @@
-//! Users and groups as a provider sends them by SCIM, and what they mean for a member.
+//! Users and groups that an identity provider sends over SCIM, and how they map to members.
 
 use crate::fields::{FieldErrors, required_line};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// The most characters of a name or an id.
+/// The maximum length of a user name, a group name or an external id.
 const LONGEST: usize = 256;
 
-/// The most characters of a member's name.
 const LONGEST_MEMBER_NAME: usize = 100;
 
-/// How many of a user's addresses are compared with those of members.
+/// The maximum number of a user's email addresses that are compared with those of members.
 const MAX_ADDRESSES: usize = 100;
 
-/// The attributes of a user that Countersign keeps.
+/// The SCIM user attributes that Countersign stores.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct User {
@@ -23,7 +22,7 @@ pub struct User {
     pub display_name: Option<String>,
     pub name: Name,
     pub emails: Vec<Email>,
-    /// `None` changes nothing.
+    /// `None` leaves the member's status unchanged.
     pub active: Option<bool>,
 }
 
@@ -47,7 +46,8 @@ pub struct Email {
 }
 
 impl User {
-    /// The member's email address, in lower case: the primary one, else the one for work, else the first, else the user name.
+    /// Returns the member's email address in lower case. Prefers the primary address, then the work address, then the
+    /// first one, then the user name.
     pub fn email(&self) -> String {
         let is_for_work = |email: &Email| email.kind.as_deref().is_some_and(|kind| kind.eq_ignore_ascii_case("work"));
         let given =
@@ -56,7 +56,8 @@ impl User {
         best.and_then(|email| email.value.as_deref()).unwrap_or(&self.user_name).trim().to_lowercase()
     }
 
-    /// Returns the user's addresses, in lower case: the main one, a user name in the form of an address, and the first others.
+    /// Returns the user's email addresses in lower case: the main one, the user name if it's an address, and the first
+    /// `MAX_ADDRESSES` listed ones.
     pub fn addresses(&self) -> BTreeSet<String> {
         let given = self.emails.iter().filter_map(|email| email.value.as_deref()).take(MAX_ADDRESSES);
         let main = self.email();
@@ -65,7 +66,8 @@ impl User {
         given.map(str::trim).filter(is_address).map(str::to_lowercase).collect()
     }
 
-    /// The member's name, if the provider sent one. It never fails, since the same call can deactivate someone.
+    /// Returns the member's name, if the provider sent a usable one. Never fails, because the same SCIM call can
+    /// deactivate someone.
     pub fn member_name(&self) -> Option<String> {
         let Name { formatted, given_name, family_name } = &self.name;
         let line = |parts: [&Option<String>; 2]| {
@@ -75,11 +77,11 @@ impl User {
             line.trim().to_owned()
         };
         let names = [[&self.display_name, &None], [given_name, family_name], [formatted, &None]];
-        // People are named by id or name, so no name can look like an id.
+        // Members are looked up by id or name, so a name must not look like an id.
         names.into_iter().map(line).find(|name| !name.is_empty() && Uuid::try_parse(name).is_err())
     }
 
-    /// The errors in `userName` and `externalId`, which identify a user.
+    /// Validates `userName` and `externalId`, which identify a user.
     pub fn errors(&self) -> FieldErrors {
         errors("userName", &self.user_name, self.external_id.as_deref())
     }
@@ -94,12 +96,12 @@ pub struct Group {
 }
 
 impl Group {
-    /// The names that a rule can use for this group. At a login, Entra ID names groups by their ids.
+    /// Returns the names that a rule can use for this group. At login, Entra ID identifies groups by their ids.
     pub fn names(&self) -> impl Iterator<Item = String> {
         [&self.display_name].into_iter().chain(&self.external_id).map(|name| name.trim().to_owned())
     }
 
-    /// The errors in `displayName` and `externalId`, which identify a group.
+    /// Validates `displayName` and `externalId`, which identify a group.
     pub fn errors(&self) -> FieldErrors {
         errors("displayName", &self.display_name, self.external_id.as_deref())
     }
@@ -114,19 +116,20 @@ fn errors(field: &str, name: &str, external_id: Option<&str>) -> FieldErrors {
     errors
 }
 
-/// What is known about a person's groups at a provider.
+/// A person's groups at an identity provider, according to their last login and to SCIM.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KnownGroups {
-    /// Those that their last login named, if it named any.
+    /// The groups listed at the last login, if it listed any.
     pub at_login: Option<BTreeSet<String>>,
-    /// Those that SCIM removed them from since.
+    /// The groups that SCIM has removed the person from since that login.
     pub left: BTreeSet<String>,
-    /// Those that SCIM has them in. `None` where it doesn't manage them.
+    /// The person's groups according to SCIM. `None` if SCIM doesn't manage the person.
     pub sent: Option<BTreeSet<String>>,
 }
 
 impl KnownGroups {
-    /// All groups of the person, or `None` where nothing says which they are. A provider can send users without any groups.
+    /// Returns all of the person's groups, or `None` if they're unknown. A provider can send users without sending any
+    /// groups.
     pub fn all(self, any_group_was_sent: bool) -> Option<BTreeSet<String>> {
         let is_known = self.at_login.is_some() || self.sent.is_some() && (any_group_was_sent || !self.left.is_empty());
         let kept = self.at_login.into_iter().flatten().filter(|group| !self.left.contains(group));

@@ -1,10 +1,10 @@
-//! The four kinds of things that policies are bound to and actions are aimed at.
+//! The four kinds of resources that policies are bound to and actions target.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// The kind of resource that a template can be bound to, or that an action can be aimed at.
+/// The kind of resource that a template can be bound to, or that an action can target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -16,10 +16,10 @@ pub enum Scope {
 }
 
 impl Scope {
-    /// The four levels, from the widest.
+    /// All scopes, widest first.
     pub const ALL: [Self; 4] = [Self::Organization, Self::Project, Self::Cluster, Self::Environment];
 
-    /// The word for it, in lower case.
+    /// Returns the scope's name in lower case.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Organization => "organization",
@@ -29,7 +29,7 @@ impl Scope {
         }
     }
 
-    /// Something at this level, in words that name its kind: "environment api / production", "the organization".
+    /// Prefixes `name` with the scope, as in "environment api / production". The organization gets no prefix.
     pub fn named(self, name: &str) -> String {
         match self {
             Self::Organization => name.to_owned(),
@@ -37,7 +37,7 @@ impl Scope {
         }
     }
 
-    /// What a binding at this level applies to, in words.
+    /// Describes what a binding at this scope applies to.
     pub const fn applies_to(self) -> &'static str {
         match self {
             Self::Organization => t!(resources.scope_organization),

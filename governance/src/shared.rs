@@ -1,14 +1,14 @@
-//! A value that costs nothing to copy.
+//! A copy-on-write value that is cheap to clone.
 
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
-/// A value whose copies share it until one of them is changed.
+/// A copy-on-write value. Clones share the data until one of them is modified.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Shared<T>(Arc<T>);
 
 impl<T> Shared<T> {
-    /// Whether both share one value.
+    /// Returns whether both point to the same allocation.
     pub fn is_copy_of(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }

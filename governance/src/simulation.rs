@@ -1,6 +1,5 @@
-//! The simulator: what would come of a request and of these reviews on it, tried on the very
-//! functions that decide ([`crate::gate::decide`], [`Request::open`], [`Request::review`]).
-//! Nothing is kept: a request that is only tried has no events that anybody hears of.
+//! Simulates a request and its reviews with the real decision functions ([`crate::gate::decide`], [`Request::open`],
+//! [`Request::review`]). Nothing is stored, and no one is notified.
 
 use crate::Timestamp;
 use crate::evaluation::{Finding, Finish, PolicyVerdict, evaluate, feasibility};
@@ -16,18 +15,18 @@ use crate::request::{Request, RequestInput, StateName, Verdict};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// What came of a request and its reviews.
+/// The raw results of opening and reviewing a simulated request.
 #[derive(Clone, Debug)]
 pub struct Played {
     pub decision: GateDecision,
-    /// The request after the reviews, or why it was not opened.
+    /// The request after the reviews, or the refusal to open it.
     pub opened: Result<Request, Refusal>,
-    /// How each review was received; when the request was not opened, that refusal for each.
+    /// The result of each review. If the request wasn't opened, each entry holds that refusal.
     pub reviews: Vec<Result<(), Refusal>>,
 }
 
-/// Opens the request and gives the reviews in their order, all at the same instant. Whether the
-/// requester is active and holds the permissions to open it is not looked at: see [`lacks`].
+/// Opens the request and applies the reviews in order, all at the same instant. Ignores whether the requester is active
+/// and has the permissions to open it: see [`missing_permission`].
 pub fn play(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> Played {
     let decision = gate::decide(facts, &input.actor(), input.action, &input.target, &input.reason, at);
     let mut opened =
@@ -40,8 +39,8 @@ pub fn play(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts
     Played { decision, opened, reviews: received }
 }
 
-/// The facts in which the requester is active and holds just the permissions that opening asks for.
-/// They serve opening alone, so nobody's eligibility changes.
+/// Returns facts in which the requester is active and has the permissions needed to open the request. These facts are
+/// used only for opening, so no one's eligibility changes.
 fn where_the_requester_may_open(input: &RequestInput, facts: &Facts) -> Facts {
     if facts.roster.active(input.requester).is_some() && lacks(input, &facts.roster).is_none() {
         return facts.clone();
@@ -64,52 +63,53 @@ fn where_the_requester_may_open(input: &RequestInput, facts: &Facts) -> Facts {
     Facts { roster, ..facts.clone() }
 }
 
-/// The permission for want of which the requester could not open it, if one is wanting.
+/// Returns the first permission that the requester lacks to open the request.
 pub fn lacks(input: &RequestInput, roster: &Roster) -> Option<Permission> {
     input.action.needs().iter().copied().find(|permission| !roster.may(input.requester, *permission))
 }
 
-/// The result, with reasons.
+/// The result of a simulation, with an explanation for each policy.
 #[derive(Clone, Debug)]
 pub struct Simulation {
+    /// The gate decision, the request and the result of each review.
     pub played: Played,
-    /// What the requester lacks. The rest is told as if they had it.
+    /// A permission that the requester lacks. The other fields assume that the requester has it.
     pub lacks: Option<Permission>,
-    /// Every policy by name, whether it applies or not.
+    /// Every policy, whether it applies or not, sorted by name.
     pub policies: Vec<Tried>,
-    /// A smallest set of people whose approvals would finish it, while it waits and one exists.
+    /// A smallest set of members whose approvals would complete the request, if it's pending and such a set exists.
     pub finish: Option<Finish>,
 }
 
-/// A policy, and whether it applies.
+/// A policy and its result in a simulation.
 #[derive(Clone, Debug)]
 pub struct Tried {
     pub policy: Policy,
-    /// Why it applies or not.
+    /// The reason why the policy applies or doesn't.
     pub why: Finding,
-    /// Where it stands; only where it applies.
+    /// The policy's status after the reviews. `None` if it doesn't apply.
     pub standing: Option<Standing>,
 }
 
-/// Where a policy that applies stands after the reviews.
+/// The status of an applicable policy after the simulated reviews.
 #[derive(Clone, Debug)]
 pub struct Standing {
     pub mode: Mode,
     pub bindings: Vec<Binding>,
-    /// Who may approve, and on what ground.
+    /// The members who can approve, each with the reason they're eligible.
     pub eligible: Vec<(MemberId, Ground)>,
     pub verdict: PolicyVerdict,
-    /// Why not enough members can approve. Empty if they can.
+    /// The reasons why too few members can approve. Empty if enough can.
     pub infeasible: Vec<String>,
 }
 
-/// Tries a request and reviews on it.
+/// Simulates a request and its reviews, and explains the result for each policy.
 pub fn simulate(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &Facts, at: Timestamp) -> Simulation {
     let played = play(input, reviews, facts, at);
     let requester = Some(input.requester);
     let roster = &facts.roster;
     let approved: BTreeSet<Approval> = played.opened.iter().flat_map(Request::approvals).collect();
-    // Resolution finds something about every policy, in the order of their names.
+    // The decision has one finding per policy, in the order of the policy names.
     let findings = facts.policies.by_name().into_iter().zip(&played.decision.findings);
     let tried = findings.map(|(policy, why)| {
         let matched = played.decision.matched.iter().find(|matched| matched.policy.id == policy.id);
@@ -128,12 +128,12 @@ pub fn simulate(input: &RequestInput, reviews: &[(MemberId, Verdict)], facts: &F
 }
 
 impl Simulation {
-    /// Where the request would stand; `None` where it could not be opened.
+    /// Returns the state that the request would be in, or `None` if it couldn't be opened.
     pub fn state(&self) -> Option<StateName> {
         self.played.opened.as_ref().ok().map(|request| request.state.name())
     }
 
-    /// The verdict as a sentence without its full stop.
+    /// Summarizes the result in a sentence without a final period.
     pub fn says(&self, facts: &Facts) -> String {
         let enforced = || self.policies.iter().filter(|tried| tried.enforced());
         match (&self.played.opened, self.played.decision.gate) {
@@ -159,7 +159,7 @@ impl Simulation {
     }
 }
 
-/// "Off-Hours Gate, Production Gate and Release Gate".
+/// Lists the policy names, as in "Off-Hours Gate, Production Gate and Release Gate".
 fn names<'a>(tried: impl Iterator<Item = &'a Tried>) -> String {
     let names: Vec<&str> = tried.map(|tried| tried.policy.template.name.as_str()).collect();
     match names.as_slice() {
@@ -171,12 +171,12 @@ fn names<'a>(tried: impl Iterator<Item = &'a Tried>) -> String {
 }
 
 impl Tried {
-    /// Whether it applies and gates.
+    /// Returns whether the policy applies and is enforced.
     pub fn enforced(&self) -> bool {
         self.standing.as_ref().is_some_and(|standing| standing.mode == Mode::Enforce)
     }
 
-    /// Whether it applies and is satisfied.
+    /// Returns whether the policy applies and is satisfied.
     pub fn satisfied(&self) -> bool {
         self.standing.as_ref().is_some_and(|standing| standing.verdict.satisfied)
     }

@@ -1,15 +1,15 @@
-//! Who can join an organization by single sign-on, and which teams and org roles the groups of a provider give.
+//! Rules for joining an organization with single sign-on, and for mapping a provider's groups to teams and org roles.
 //!
-//! A provider is known by its issuer, which stays the same when the provider gets another name. Teams and org roles that
-//! a rule names belong to the provider: for everyone who logs in with it, they are exactly those of their groups. All
-//! others stay as they are.
+//! A provider is identified by its issuer, which stays the same if the provider is renamed. The provider manages the
+//! teams and org roles that its rules name: everyone who logs in with it gets exactly those that their groups map to.
+//! Other teams and org roles stay unchanged.
 
 use crate::ids::{OrgRoleId, TeamId};
 use crate::people::{Member, Roster};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// What an organization chose.
+/// An organization's single sign-on rules.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SignOnRules {
@@ -17,26 +17,26 @@ pub struct SignOnRules {
     pub groups: Vec<GroupRule>,
 }
 
-/// People who can join by themselves.
+/// A rule that lets people join without an invitation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JoiningRule {
     pub issuer: String,
     pub people: Joiners,
-    /// The org role that they get.
+    /// The org role that these people get.
     pub role: OrgRoleId,
 }
 
-/// Whom a joining rule is for.
+/// The people that a joining rule applies to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Joiners {
-    /// Everyone with an email address of this domain, in lower case.
+    /// Everyone with an email address at this domain, which is stored in lower case.
     Domain(String),
     /// Everyone in this group.
     Group(String),
 }
 
-/// What everyone in a group of a provider has here.
+/// A rule that gives teams and org roles to everyone in a provider's group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupRule {
     pub issuer: String,
@@ -45,13 +45,13 @@ pub struct GroupRule {
     pub roles: BTreeSet<OrgRoleId>,
 }
 
-/// A person as their provider describes them.
+/// A person's identity, as reported by their provider.
 #[derive(Clone, Copy, Debug)]
 pub struct Described<'a> {
     pub issuer: &'a str,
-    /// Verified, and in lower case.
+    /// The verified email address, in lower case.
     pub email: &'a str,
-    /// `None` where the provider sends no groups.
+    /// `None` if the provider sends no groups.
     pub groups: Option<&'a BTreeSet<String>>,
 }
 
@@ -61,7 +61,7 @@ impl Described<'_> {
     }
 }
 
-/// Teams and org roles.
+/// A set of teams and org roles.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Memberships {
     pub teams: BTreeSet<TeamId>,
@@ -69,8 +69,8 @@ pub struct Memberships {
 }
 
 impl SignOnRules {
-    /// The org roles with which a person can join by themselves: one for each rule that fits. Without any, they can't. What
-    /// the rules name is there ([`Self::present`]).
+    /// Returns the org roles with which a person can join, one for each matching rule. If there are none, the person
+    /// can't join. The rules must name only existing roles ([`Self::without_deleted`]).
     pub fn joins_with(&self, person: &Described<'_>) -> BTreeSet<OrgRoleId> {
         let domain = person.email.rsplit_once('@').map(|(_, domain)| domain);
         let fits = |rule: &&JoiningRule| {
@@ -83,13 +83,13 @@ impl SignOnRules {
         self.joining.iter().filter(fits).map(|rule| rule.role).collect()
     }
 
-    /// The issuers that the rules name, each as often as they do.
+    /// Returns the issuer of each rule, including duplicates.
     pub fn issuers(&self) -> impl Iterator<Item = &str> {
         let joining = self.joining.iter().map(|rule| rule.issuer.as_str());
         joining.chain(self.groups.iter().map(|rule| rule.issuer.as_str()))
     }
 
-    /// The same without the teams and org roles that are gone, and without the rules that then give nothing.
+    /// Removes deleted teams and org roles, and the rules that then grant nothing.
     #[must_use]
     pub fn present(mut self, roster: &Roster) -> Self {
         self.joining.retain(|rule| roster.role(rule.role).is_some());
@@ -101,7 +101,8 @@ impl SignOnRules {
         self
     }
 
-    /// Gives a group's rules its new name, unless that has a rule of the same kind. Returns whether any rule changed.
+    /// Renames a group in the rules, unless the new name already has a rule of the same kind. Returns whether any rule
+    /// changed.
     pub fn rename_group(&mut self, issuer: &str, from: &str, to: &str) -> bool {
         let giving = self.groups.iter_mut().filter(|rule| rule.issuer == issuer).map(|rule| &mut rule.group);
         let joining = self.joining.iter_mut().filter(|rule| rule.issuer == issuer);
@@ -117,12 +118,13 @@ impl SignOnRules {
         rename(giving.collect()) | rename(joining.collect())
     }
 
-    /// What belongs to a provider.
+    /// Returns the teams and org roles that the provider manages.
     pub fn managed(&self, issuer: &str) -> Memberships {
         self.named(issuer, |_| true)
     }
 
-    /// The member with the teams and org roles that their groups give. Nothing changes where the provider sends none.
+    /// Returns the member with the teams and org roles that their groups map to. Changes nothing if the provider sends
+    /// no groups.
     pub fn applied(&self, member: &Member, person: &Described<'_>) -> Member {
         if person.groups.is_none() {
             return member.clone();

@@ -1,4 +1,4 @@
-//! The states of a request, each with who brought it about and when, and the verdicts and grounds that lead there.
+//! The states of a request, review verdicts, and the basis of an approval.
 
 use crate::Timestamp;
 use crate::actor::Actor;
@@ -6,7 +6,7 @@ use crate::ids::{ClaimId, MemberId};
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
-/// Approve or reject.
+/// A reviewer's decision: approve or reject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -26,7 +26,7 @@ impl FromStr for Verdict {
     }
 }
 
-/// Why a request is approved.
+/// The reason why a request is approved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
@@ -39,7 +39,7 @@ pub enum Basis {
     BreakGlass,
 }
 
-/// Where a request is in its life.
+/// The state of a request, with the time and actor of the last transition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "lowercase", rename_all_fields = "camelCase")]
 pub enum State {
@@ -49,8 +49,9 @@ pub enum State {
     Approved {
         at: Timestamp,
         basis: Basis,
+        /// The deadline for claiming the request.
         lapses_at: Timestamp,
-        /// The newer request that has run, where somebody allowed this one to run after it.
+        /// The number of a newer request that has run, if someone allowed this request to run anyway.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         despite: Option<u64>,
     },
@@ -79,15 +80,15 @@ pub enum State {
     },
     Expired {
         at: Timestamp,
+        /// Whether the request was approved, but not claimed, when it expired.
         approved: bool,
-        /// Whether a claim that came after the end of its break-glass session was told of.
+        /// Whether a refused claim after the end of the request's break-glass session was already recorded.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         refused: bool,
     },
 }
 
 impl State {
-    /// Its name.
     pub const fn name(&self) -> StateName {
         match self {
             Self::Pending { .. } => StateName::Pending,
@@ -101,7 +102,7 @@ impl State {
         }
     }
 
-    /// The instant at which it ends by itself, if it does.
+    /// Returns when the request expires in this state, if it can expire.
     pub const fn deadline(&self) -> Option<Timestamp> {
         match self {
             Self::Pending { expires_at } => Some(*expires_at),
@@ -110,7 +111,7 @@ impl State {
         }
     }
 
-    /// The claim that took it, if one did.
+    /// Returns the claim's id, if the request was claimed.
     pub const fn claim(&self) -> Option<ClaimId> {
         match self {
             Self::Executing { claim, .. } | Self::Succeeded { claim, .. } | Self::Failed { claim, .. } => Some(*claim),
@@ -135,7 +136,7 @@ pub enum StateName {
 }
 
 impl StateName {
-    /// All of them, in the order of a life.
+    /// All states, in life cycle order.
     pub const ALL: [Self; 8] = [
         Self::Pending,
         Self::Approved,
@@ -147,7 +148,7 @@ impl StateName {
         Self::Expired,
     ];
 
-    /// The word for it.
+    /// Returns the state's name in lower case.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Pending => "pending",
@@ -161,7 +162,7 @@ impl StateName {
         }
     }
 
-    /// What is said of a request in it, to follow its name: "has failed".
+    /// Returns a phrase to follow the request's name in a sentence, such as "has failed".
     pub const fn phrase(self) -> &'static str {
         match self {
             Self::Pending => t!(requests.is_pending),
@@ -175,7 +176,7 @@ impl StateName {
         }
     }
 
-    /// Whether nothing more can happen to it.
+    /// Returns whether the state can no longer change.
     pub const fn is_final(self) -> bool {
         !matches!(self, Self::Pending | Self::Approved | Self::Executing)
     }

@@ -1,13 +1,13 @@
-//! What programs write for a terminal: codes for colours, and progress that overwrites its own line.
+//! Parses terminal output: ANSI colour codes, and progress updates that overwrite their line.
 
 use std::borrow::Cow;
 
-/// The longest code that is understood, in bytes.
+/// The maximum length of a recognized escape code.
 const CODE_MOST: usize = 64;
 
 const ERASE_TO_END: &str = "\u{1b}[K";
 
-/// A colour, as terminals name it. Black and white are the colour of text and have no name.
+/// A terminal colour. Black and white have no variant, because they're shown in the default text colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Colour {
     Grey,
@@ -19,16 +19,16 @@ pub enum Colour {
     Cyan,
 }
 
-/// How a terminal draws text.
+/// The colour and weight of terminal text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Ink {
     pub colour: Option<Colour>,
     pub bold: bool,
 }
 
-/// The length of the code that a text begins with, in bytes, where it changes nothing but how the text after it looks
-/// (`ESC [ … m`, and `ESC ( B`, which `tput` writes with it). What erases or moves the cursor is none, except for the
-/// `ESC [ K` right after a colour, with which `grep` and `gcc` paint the rest of the line.
+/// Returns the length in bytes of the style code at the start of `text`: `ESC [ … m`, or the `ESC ( B` that `tput`
+/// writes with it. Codes that erase or move the cursor don't count, except for an `ESC [ K` right after a colour, which
+/// `grep` and `gcc` use to paint the rest of the line.
 pub fn code(text: &str) -> Option<usize> {
     if text.starts_with("\u{1b}(B") {
         return Some(3);
@@ -39,7 +39,7 @@ pub fn code(text: &str) -> Option<usize> {
     Some(text.len() - rest.strip_prefix(ERASE_TO_END).unwrap_or(rest).len())
 }
 
-/// A text without its codes for colours.
+/// Removes colour and style codes.
 pub fn uncoloured(text: &str) -> Cow<'_, str> {
     if !text.contains('\u{1b}') {
         return text.into();
@@ -55,8 +55,8 @@ pub fn uncoloured(text: &str) -> Cow<'_, str> {
     plain.into()
 }
 
-/// A text in which each state of a progress that overwrote its line (`\r`) stands on a line of its own; of states that
-/// differ in digits, bars and spaces alone, only the last. All line breaks are `\n`.
+/// Puts each progress update that overwrote its line (`\r`) on a line of its own. Keeps only the last of consecutive
+/// updates that differ just in digits, bars and spaces. All line breaks become `\n`.
 pub fn settled(text: &str) -> Cow<'_, str> {
     if !text.contains('\r') {
         return text.into();
@@ -74,14 +74,14 @@ pub fn settled(text: &str) -> Cow<'_, str> {
     lines.join("\n").into()
 }
 
-/// What tells one progress from another.
+/// Returns the letters and control characters, which distinguish one progress message from another.
 fn words(state: &str) -> impl Iterator<Item = char> {
     let words: Vec<char> = uncoloured(state).chars().filter(|c| c.is_alphabetic() || c.is_control()).collect();
     words.into_iter()
 }
 
 impl Ink {
-    /// After this code.
+    /// Returns the style after applying one escape code.
     #[must_use]
     pub fn after(self, code: &str) -> Self {
         let code = code.strip_suffix(ERASE_TO_END).unwrap_or(code);
@@ -97,7 +97,7 @@ impl Ink {
                 90..=97 => ink.colour = named(number - 82),
                 38 => ink.colour = mixed(&mut numbers),
                 39 => ink.colour = None,
-                // A ground and the colour of an underline have the same numbers behind them.
+                // Background and underline colours take the same arguments, which must be skipped.
                 48 | 58 => _ = mixed(&mut numbers),
                 _ => {}
             }
@@ -105,7 +105,7 @@ impl Ink {
         ink
     }
 
-    /// After all codes of a text.
+    /// Returns the style after applying all escape codes in `text`.
     #[must_use]
     pub fn through(self, text: &str) -> Self {
         let codes = text.match_indices('\u{1b}').filter_map(|(at, _)| text.get(at..at + code(&text[at..])?));
@@ -113,7 +113,7 @@ impl Ink {
     }
 }
 
-/// A colour by its number among the first sixteen.
+/// Maps one of the 16 basic ANSI colour numbers to a colour.
 fn named(number: u16) -> Option<Colour> {
     match number {
         8 => Some(Colour::Grey),
@@ -127,7 +127,7 @@ fn named(number: u16) -> Option<Colour> {
     }
 }
 
-/// The nearest of ours to one of 256 colours (`5;n`) or to a mixture (`2;r;g;b`).
+/// Maps a 256-colour code (`5;n`) or an RGB code (`2;r;g;b`) to the nearest [`Colour`].
 fn mixed(numbers: &mut impl Iterator<Item = u16>) -> Option<Colour> {
     let mixture = match numbers.next()? {
         2 => [numbers.next()?, numbers.next()?, numbers.next()?],

@@ -1,4 +1,4 @@
-//! Local days and lengths of time, as everybody counts and words them.
+//! Helpers for local days and for formatting durations.
 
 use crate::Timestamp;
 use crate::zone::Tz;
@@ -6,8 +6,8 @@ use chrono::{NaiveDate, NaiveTime, TimeDelta, TimeZone};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-/// The first instant of a local day. Where midnight comes twice it is the first one; where the clocks skip
-/// midnight, or the whole day, it is the first minute that there is.
+/// Returns the first instant of a local day. If midnight occurs twice, returns the first one. If the clocks skip
+/// midnight or the whole day, returns the next minute that exists.
 pub fn start_of_day(day: NaiveDate, zone: Tz) -> Timestamp {
     let midnight = day.and_time(NaiveTime::MIN);
     let minutes = (0..2 * 24 * 60).map(|minute| midnight + TimeDelta::minutes(minute));
@@ -15,7 +15,7 @@ pub fn start_of_day(day: NaiveDate, zone: Tz) -> Timestamp {
     there.next().map_or_else(|| midnight.and_utc(), |start| start.to_utc())
 }
 
-/// Reads a day for serde, with an error that says how to write one.
+/// Deserializes a date, with an error message that explains the format.
 pub fn deserialize_day<'de, D: Deserializer<'de>>(deserializer: D) -> Result<NaiveDate, D::Error> {
     String::deserialize(deserializer)?.parse().map_err(|_| D::Error::custom(t!(fields.not_a_day)))
 }
@@ -27,16 +27,16 @@ pub fn deserialize_optional_day<'de, D: Deserializer<'de>>(deserializer: D) -> R
     Ok(Option::<Day>::deserialize(deserializer)?.map(|day| day.0))
 }
 
-/// A day: "12 December 2026".
+/// Formats a date, such as "12 December 2026".
 pub fn day_in_words(day: NaiveDate) -> String {
     day.format("%-d %B %Y").to_string()
 }
 
-/// From this length on, seconds do not matter to who reads how long something took.
+/// Durations of at least this length are shown without seconds.
 const SECONDS_UNTIL: TimeDelta = TimeDelta::minutes(10);
 
-/// How long something took, in words: to the second below ten minutes ("4 minutes 12 seconds"), and as
-/// [`length_in_words`] from then on.
+/// Formats an elapsed time: to the second below ten minutes ("4 minutes 12 seconds"), and like [`length_in_words`] from
+/// ten minutes on.
 pub fn duration_in_words(length: TimeDelta) -> String {
     if length >= SECONDS_UNTIL {
         return length_in_words(length);
@@ -47,8 +47,7 @@ pub fn duration_in_words(length: TimeDelta) -> String {
     if words.is_empty() { t!(time.less_than_a_second).to_owned() } else { words }
 }
 
-/// A length of time in words, never shorter than it is: to the minute below a day, to the hour from then on.
-/// "3 hours 20 minutes", "2 days".
+/// Formats a duration, rounded up to the minute below a day and to the hour otherwise: "3 hours 20 minutes", "2 days".
 pub fn length_in_words(length: TimeDelta) -> String {
     let minutes = (length.num_seconds().max(1) + 59) / 60;
     let units = if minutes < 24 * 60 {
@@ -68,7 +67,7 @@ enum Unit {
     Day,
 }
 
-/// Those of which there are any: "3 hours 20 minutes".
+/// Joins the units whose count isn't zero, as in "3 hours 20 minutes".
 fn counted(units: &[(i64, Unit)]) -> String {
     let one = |&(count, unit): &(i64, Unit)| match unit {
         Unit::Second => t!(time.seconds, count),

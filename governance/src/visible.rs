@@ -1,23 +1,24 @@
-//! Characters that make a text another one than it looks (CVE-2021-42574), and those that languages and emoji need.
+//! Detects invisible Unicode characters that disguise text (CVE-2021-42574), and keeps those that languages and emoji
+//! need.
 //!
-//! The same character does either, so each is judged between its neighbours: by UAX #9 for direction, UAX #31 for
-//! joiners and UTS #51 for emoji.
+//! A character can be deceptive in one place and legitimate in another, so each is judged by its neighbours: using UAX
+//! #9 for direction, UAX #31 for joiners and UTS #51 for emoji.
 
 mod near;
 
 use near::{Near, from_right};
 
-/// A text without what deceives, and with spaces for control characters, line breaks among them.
+/// Removes deceptive characters, and replaces control characters, including line breaks, with spaces.
 pub fn shown(text: &str) -> String {
     honest(text).chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
-/// The same on one line, of at most so many characters.
+/// Sanitizes `text`, collapses its whitespace, and truncates it to `max_chars`.
 pub fn one_line(text: &str, most: usize) -> String {
     cut(&shown(text).split_whitespace().collect::<Vec<_>>().join(" "), most)
 }
 
-/// A text of at most so many characters; one that is cut ends in an ellipsis.
+/// Truncates `text` to at most `max_chars` characters. Truncated text ends in an ellipsis.
 pub fn cut(text: &str, most: usize) -> String {
     if text.chars().count() <= most {
         return text.to_owned();
@@ -25,10 +26,10 @@ pub fn cut(text: &str, most: usize) -> String {
     text.chars().take(most - 1).chain(['…']).collect()
 }
 
-/// Whether a character shows nothing by itself, or changes the shape or order of those around it: joiners, fillers and
-/// selectors, directional marks, embeddings, overrides and isolates, separators of lines, invisible operators,
-/// annotations and tags. Control characters are not among them. Whether it deceives depends on what stands beside it:
-/// see [`deceiving`].
+/// Returns whether a character is invisible, or changes the shape or order of its neighbours: joiners, fillers,
+/// selectors, directional marks, embeddings, overrides, isolates, line separators, invisible operators, annotations and
+/// tags. Control characters aren't included. Whether such a character is deceptive depends on its neighbours: see
+/// [`find_deceptive`].
 pub fn is_hidden(c: char) -> bool {
     matches!(
         c,
@@ -38,21 +39,21 @@ pub fn is_hidden(c: char) -> bool {
     )
 }
 
-/// Whether a character begins or ends a stretch of its own direction.
+/// Returns whether a character opens or closes a bidirectional embedding, override or isolate.
 fn turns(c: char) -> bool {
     matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-/// The text without what deceives, as mail and chat tell it. Embeddings and isolates go, too: such a text may be cut
-/// between the two of a pair.
+/// Removes deceptive characters, for emails and chat messages. Also removes all embeddings and isolates, because
+/// truncation could split a pair.
 pub fn honest(text: &str) -> String {
     let mut marked = deceiving(text).into_iter().peekable();
     let kept = text.char_indices().filter(|(at, c)| marked.next_if_eq(at).is_none() && !turns(*c));
     kept.map(|(_, c)| c).collect()
 }
 
-/// Where the hidden characters of a text stand that deceive, in bytes and in order: overrides and unbalanced embeddings,
-/// what turns text that has one direction only, and all that is invisible where neither a script nor an emoji needs it.
+/// Returns the byte offsets of deceptive hidden characters, in ascending order: overrides, unbalanced embeddings,
+/// direction controls in text that has only one direction, and invisible characters that no script or emoji needs.
 pub fn deceiving(text: &str) -> Vec<usize> {
     let mut found = Vec::new();
     let mut start = 0;
@@ -68,17 +69,17 @@ pub fn deceiving(text: &str) -> Vec<usize> {
     found
 }
 
-/// How many embeddings and isolates can stand within each other; deeper ones turn nothing (UAX #9, max_depth).
+/// The maximum nesting of embeddings and isolates. Deeper ones have no effect (UAX #9, max_depth).
 const DEPTH_MOST: usize = 125;
 
-/// Adds what deceives on a line, in no order.
+/// Appends the offsets of the line's deceptive characters, unsorted.
 fn judge(line: &str, found: &mut Vec<usize>) {
-    // Embeddings and isolates that are open.
+    // The embeddings and isolates that haven't been closed yet.
     let mut open: Vec<(usize, char)> = Vec::new();
     let mut last = None;
     let mut next: Option<(usize, Option<bool>)> = None;
     let mut both_ways = None;
-    // Up to here tags belong to a flag.
+    // Tag characters before this offset belong to a flag emoji.
     let mut flag = 0;
     for (at, c) in line.char_indices() {
         if !is_hidden(c) {
@@ -117,8 +118,8 @@ fn judge(line: &str, found: &mut Vec<usize>) {
     found.extend(open.into_iter().map(|(at, _)| at));
 }
 
-/// Takes in what begins or ends an embedding or isolate; whether it may stand where it does. What is still open when
-/// something around it ends is added to `found`.
+/// Tracks a character that opens or closes an embedding or isolate, and returns whether it's valid at this position.
+/// Inner ones that are still open when an outer one closes are added to `offsets`.
 fn paired(open: &mut Vec<(usize, char)>, at: usize, c: char, found: &mut Vec<usize>) -> bool {
     let isolates = |c: char| matches!(c, '\u{2066}'..='\u{2068}');
     let begins = match c {
@@ -142,7 +143,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    /// The text with what deceives as its code.
+    /// Replaces each deceptive character with its code point.
     fn told(text: &str) -> String {
         let marked = deceiving(text);
         let tell = |(at, c): (usize, char)| match marked.binary_search(&at) {
@@ -155,19 +156,20 @@ mod tests {
     #[test]
     fn ordinary_text_of_every_language_stands_as_it_is() {
         for text in [
-            // Joined emoji, with skin tones and selectors; flags of tags; keycaps.
+            // Joined emoji with skin tones and selectors, tag flags, and keycaps.
             "🧑‍💻 👩🏽‍🚀 👨‍👩‍👧‍👦 ❤️‍🔥 🏳️‍🌈 🏴‍☠️ 🙂‍↔️ 🐦‍⬛ 👁️‍🗨️ ☎︎ 1️⃣ #️⃣ ©️",
             "\u{1f3f4}\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f} and back",
-            // Persian, also after a Latin word; Malayalam at the end of a word and before a quotation mark; Sinhala, Bengali.
+            // Persian (also after a Latin word), Malayalam (at a word's end and before a quotation mark), Sinhala and
+            // Bengali.
             "سه‌شنبه پنج‌شنبه می‌تواند ذخیره‌ی %{model} علی‌رضا API‌ها",
             "ഞായര്‍ ജൂണ്‍. കുറഞ്ഞത്‌ %{count} \"ഏപ്രില്‍\" ශ්‍රී ලංකා র‍্যাম ਕ੍‍ਸ",
-            // Hebrew with marks, with a Latin word set apart, and within its own direction.
+            // Hebrew with directional marks, an isolated Latin word, and a right-to-left embedding.
             "שלום!\u{200f} C++\u{200e} עברית",
             "גרסה \u{2066}api 1.4\u{2069} הותקנה; \u{202b}כן\u{202c}",
             "\u{2067}الاسم (\u{2068}Anna\u{2069})\u{2069}",
             "Donau\u{ad}dampf\u{ad}schiff wei\u{ad}ter",
             "ภาษา\u{200b}ไทย ខ្មែរ\u{200b}ភាសា 使い\u{200b}やすい",
-            // A variant of an ideograph in a name, Mongolian, old Korean.
+            // An ideograph variant in a name, Mongolian, and old Korean.
             "葛\u{e0100}城 ᠮᠣᠩᠭᠣᠯ\u{180e}ᠠ ᄀ\u{1160}ᆨ \u{115f}ᅡ",
         ] {
             assert_eq!(told(text), text);

@@ -1,4 +1,4 @@
-//! Whether a version applies to a request of the past.
+//! Checks whether a policy version applies to a past request.
 
 use super::Past;
 use crate::facts::Facts;
@@ -6,7 +6,7 @@ use crate::policy::{Place, Template};
 use crate::request::targets;
 use crate::resources::Target;
 
-/// A template at the places where it is taken to be enforced.
+/// A template and the places at which the replay assumes it's enforced.
 #[derive(Clone, Copy, Debug)]
 pub struct Coverage<'a> {
     pub template: &'a Template,
@@ -15,10 +15,10 @@ pub struct Coverage<'a> {
 }
 
 impl Coverage<'_> {
-    /// Whether it applies; `None` where something that the request was aimed at is gone.
+    /// Returns whether the template applies to the request, or `None` if all of the request's targets were deleted.
     ///
-    /// The same parts decide as in [`crate::policy::resolve`], without its words: the place, the
-    /// action, the environment's name, the labels, the time.
+    /// Uses the same criteria as [`crate::policy::resolve`], but builds no explanations: place, action, environment
+    /// name, labels and time.
     pub fn of(&self, past: &Past) -> Option<bool> {
         let targets = targets(past.target, &past.touches);
         let known: Vec<&Target> = targets.iter().filter(|target| self.known(target)).collect();

@@ -1,9 +1,8 @@
-//! Replay: what one version of a policy would have done to requests of the past.
+//! Replays past requests to show what one version of a policy would have done to them.
 //!
-//! The version is laid over each request as it was opened: its action, its target, its time. People
-//! and resources are taken as they are now, since nobody wrote down how they were then; so a
-//! request whose target is gone is counted and left out. How a request was gated is not guessed
-//! but known: from the versions that were frozen on it.
+//! The version is evaluated against each request's original action, target and opening time. People and resources are
+//! taken as they are now, because their past state isn't recorded. So a request whose target was deleted is counted but
+//! skipped. The policy versions frozen on a request show exactly which approvals it needed at the time.
 
 mod coverage;
 mod pace;
@@ -23,34 +22,33 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// A request of the past, as far as a replay needs it.
+/// The parts of a past request that a replay needs.
 #[derive(Clone, Debug)]
 pub struct Past {
     pub id: RequestId,
     pub action: Action,
     pub target: Target,
-    /// What it touches, where that is more than the target.
+    /// All targets that the request affects, if it affects more than `target`.
     pub touches: BTreeSet<Target>,
     pub requester: MemberId,
     pub opened_at: Timestamp,
-    /// Whether anything gated it, but for policies that a re-evaluation dropped.
+    /// Whether any policy required approval, not counting policies that a re-evaluation dropped.
     pub gated: bool,
-    /// How the policy gated it, where it did.
+    /// The replayed policy as it applied at the time. `None` if it didn't require approval for this request.
     pub then: Option<Arc<Then>>,
 }
 
-/// How a policy gated a request.
+/// A policy as it was enforced on a past request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Then {
-    /// In the version that was frozen.
+    /// The version that was frozen on the request.
     pub policy: Policy,
-    /// Whether no other policy gated it too.
+    /// Whether no other policy was enforced on the request.
     pub alone: bool,
 }
 
 impl Then {
-    /// How a policy gated a request on which these were frozen; `None` where it did not, or only
-    /// observed it.
+    /// Looks up `policy` among a request's frozen policies. Returns `None` if it didn't match or was only observed.
     pub fn of(policy: TemplateId, matched: &[Matched]) -> Option<Self> {
         let mut enforced = matched.iter().filter(|matched| matched.enforced());
         let this = enforced.clone().find(|matched| matched.policy.id == policy)?;
@@ -58,7 +56,7 @@ impl Then {
     }
 }
 
-/// How the policy would have affected a request.
+/// The way in which the policy would have affected a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -76,11 +74,10 @@ pub enum Difference {
 }
 
 impl Difference {
-    /// All of them, from what is noticed most.
+    /// All variants, most noticeable first.
     pub const ALL: [Self; 5] =
         [Self::NewlyGated, Self::NoLongerGated, Self::AsksOthers, Self::GatedAlso, Self::GatedLess];
 
-    /// What it is called.
     pub const fn title(self) -> &'static str {
         match self {
             Self::NewlyGated => t!(replay.newly_required_title),
@@ -91,7 +88,7 @@ impl Difference {
         }
     }
 
-    /// What it means.
+    /// Returns a sentence that explains the difference.
     pub const fn says(self) -> &'static str {
         match self {
             Self::NewlyGated => t!(replay.newly_required_text),
@@ -105,66 +102,64 @@ impl Difference {
     }
 }
 
-/// The requests for which the version changes the same thing.
+/// The requests with the same kind of [`Difference`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Group {
     pub count: u64,
-    /// The first that were seen, at most [`LISTED`].
+    /// The first requests of the group, at most [`MAX_LISTED_REQUESTS`].
     pub listed: Vec<Listed>,
 }
 
-/// How many requests of a group are listed.
 pub const LISTED: usize = 25;
 
-/// A request for which something changes.
+/// A past request that the replayed version would have treated differently.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Listed {
     pub id: RequestId,
-    /// Who could have approved and could not before; only where the approvers change.
+    /// The members who could approve only under the replayed version. Empty unless the approvers change.
     pub gained: Vec<MemberId>,
-    /// Who could have approved before and could not now.
+    /// The members who could approve only under the original version.
     pub lost: Vec<MemberId>,
     /// Whether the quorum would have been different.
     pub quorum: bool,
 }
 
-/// A replay under way: requests are shown to it one after another, the newest first.
+/// A replay in progress. Add requests to it one by one, newest first.
 #[derive(Debug)]
 pub struct Replay<'a> {
     coverage: Coverage<'a>,
     people: People<'a>,
-    /// What came of it so far.
+    /// The results so far.
     pub tally: Tally,
 }
 
-/// What came of a replay.
+/// The results of a replay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// How many requests were looked at.
+    /// The number of requests examined.
     pub seen: u64,
-    /// How many of them are left out because their target is gone.
+    /// The number of requests skipped because their target was deleted.
     pub gone: u64,
-    /// How many of them the policy gated.
+    /// The number of requests for which the policy required approval at the time.
     pub gated_then: u64,
-    /// How many would have needed it.
+    /// The number of requests for which the replayed version would have required approval.
     pub gated_now: u64,
     pub groups: BTreeMap<Difference, Group>,
 }
 
 impl Tally {
-    /// How many requests something changes for in this way.
+    /// Returns the number of requests with this kind of difference.
     pub fn count(&self, difference: Difference) -> u64 {
         self.groups.get(&difference).map_or(0, |group| group.count)
     }
 
-    /// Whether nothing changes for any request.
     pub fn changes_nothing(&self) -> bool {
         self.groups.values().all(|group| group.count == 0)
     }
 }
 
 impl<'a> Replay<'a> {
-    /// A replay of a version as if it were enforced at these places.
+    /// Starts a replay of `policy` as if it were enforced at `places`.
     pub fn new(policy: &'a Policy, places: &'a [Place], facts: &'a Facts) -> Self {
         Self {
             coverage: Coverage { template: &policy.template, places, facts },
@@ -173,7 +168,7 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Lays the version over a request. `None` where it changes nothing, or the target is gone.
+    /// Replays one request and updates the tally. Returns `None` if nothing changes or the target was deleted.
     pub fn see(&mut self, past: &Past) -> Option<Difference> {
         self.tally.seen += 1;
         let Some(now) = self.coverage.of(past) else {

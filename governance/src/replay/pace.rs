@@ -1,28 +1,27 @@
-//! How long decisions take, as it was observed.
+//! Statistics on how long past decisions took.
 
 use chrono::TimeDelta;
 
-/// The time from opening to the decision, over gated requests.
+/// The median and 90th percentile of the time from opening to decision, for requests that required approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// How many decisions were observed.
+    /// The number of decisions measured.
     pub decisions: usize,
     pub median: TimeDelta,
-    /// Nine of ten decisions took no longer.
     pub p90: TimeDelta,
 }
 
 impl Pace {
-    /// The pace of these decisions; `None` without any.
+    /// Returns `None` if `durations` is empty.
     pub fn of(mut took: Vec<TimeDelta>) -> Option<Self> {
         took.sort_unstable();
-        // The nearest rank: the smallest that so many of a hundred do not exceed.
+        // Percentiles use the nearest-rank method.
         let rank = |percent: usize| took.get((took.len() * percent).div_ceil(100).checked_sub(1)?).copied();
         let median = (rank(50)? + *took.get(took.len() / 2)?) / 2;
         Some(Self { decisions: took.len(), median, p90: rank(90)? })
     }
 
-    /// How long so many further requests would have waited in all: at the median, and at the p90.
+    /// Estimates the total waiting time of this many additional requests, at the median and at the 90th percentile.
     pub fn of_all(&self, requests: u64) -> (TimeDelta, TimeDelta) {
         let times = |one: TimeDelta| {
             let seconds = one.num_seconds().saturating_mul(i64::try_from(requests).unwrap_or(i64::MAX));

@@ -1,4 +1,4 @@
-//! Whom two versions ask, on a request by the same requester.
+//! Compares the approvers of two policy versions for the same requester.
 
 use super::Listed;
 use crate::ids::{MemberId, RequestId};
@@ -7,16 +7,16 @@ use crate::policy::Policy;
 use crate::policy::approvers::{eligibility, eligible};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Whom the version asks, beside earlier ones.
+/// Compares the replayed version's approvers with those of earlier versions.
 ///
-/// Who the requester is decides about nobody but the requester. So each version is asked once about
-/// everybody, and then for each requester about that one.
+/// The requester's identity affects only the requester's own eligibility. So each version is evaluated once for all
+/// members, and then only the requester is checked for each request.
 #[derive(Debug)]
 pub(super) struct People<'a> {
     roster: &'a Roster,
     policy: &'a Policy,
     eligible: BTreeSet<MemberId>,
-    /// By version: who is eligible for exactly one of the two, and whether their quorums differ.
+    /// The cached comparison with each earlier version, by version number.
     known: BTreeMap<u32, Versus>,
 }
 
@@ -32,14 +32,14 @@ impl<'a> People<'a> {
         Self { roster, policy, eligible: everybody(policy, roster), known: BTreeMap::new() }
     }
 
-    /// Whether the version asks other people than an earlier one did, or for another quorum.
+    /// Returns whether the replayed version has different approvers or a different quorum than `earlier`.
     pub(super) fn differ(&mut self, then: &Policy, requester: MemberId) -> bool {
         let own = self.own_vote(then, requester) != self.own_vote(self.policy, requester);
         let versus = self.versus(then);
         versus.quorum || own || versus.gained.iter().chain(&versus.lost).any(|member| *member != requester)
     }
 
-    /// What differs.
+    /// Lists the approvers that the request gains and loses compared with `earlier`.
     pub(super) fn change(&mut self, id: RequestId, then: &Policy, requester: MemberId) -> Listed {
         let (before, after) = (self.own_vote(then, requester), self.own_vote(self.policy, requester));
         let versus = self.versus(then);

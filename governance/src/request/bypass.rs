@@ -1,10 +1,9 @@
-//! What break-glass does to a request (docs/rules.md, section 9): it is approved at once, loudly, and can be
-//! claimed as long as the session that bypassed its policies lasts.
+//! Break-glass bypasses (docs/rules.md, section 9). A bypassed request is approved at once, with a prominent event, and
+//! can be claimed while its session lasts.
 //!
-//! The first claim after the session is told of, prominently, whether the end of the approval was written
-//! down before or is so now. Those after it are refused alike and leave no trace: whoever repeats a claim,
-//! an eager pipeline or an attacker, must not be able to bury the log. A request belongs to one session, so
-//! that is once a request and session.
+//! The first claim after the session ends is recorded prominently, whether or not the approval's expiry was already
+//! recorded. Later claims are refused without an event, so that a retrying pipeline or an attacker can't flood the
+//! audit log. A request belongs to one session, so this event occurs once per request and session.
 
 use super::{Basis, ClaimDecision, Outcome, Request, State, StateName};
 use crate::Timestamp;
@@ -17,18 +16,19 @@ use crate::payload::Digest;
 use crate::policy::Matched;
 use crate::refusal::{Refusal, Violation};
 
-/// What a break-glass session bypassed when a request was opened, or when it was claimed.
+/// The policies and freezes that a break-glass session bypassed when a request was opened or claimed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bypassed {
     pub at: Timestamp,
-    /// The enforced policies, in the versions that applied. At a claim those that were not bypassed before.
+    /// The enforced policies, in the versions that applied. At a claim, only those not bypassed before.
     pub policies: Vec<PolicyRef>,
-    /// The freezes in words: "production is frozen: Quarter end". At a claim those that began since the opening.
+    /// Descriptions of the freezes, such as "production is frozen: Quarter end". At a claim, only those that began
+    /// after the request was opened.
     pub freezes: Vec<String>,
 }
 
 impl Bypassed {
-    /// Reads it from the event of a bypass; `None` for any other event.
+    /// Returns `None` for any event other than a bypass.
     pub fn of_event(happening: &Happening, at: Timestamp) -> Option<Self> {
         match happening {
             Happening::BreakGlassBypassed { policies, freezes, .. } => {
@@ -39,14 +39,14 @@ impl Bypassed {
     }
 }
 
-/// The approved state of a bypassed request. It lapses with its session at the latest.
+/// Returns the approved state of a bypassed request. The approval expires no later than the session.
 pub(super) fn approved(bypass: &Bypass, facts: &Facts, now: Timestamp) -> State {
     let lapses_at = (now + facts.settings.approval_ttl).min(bypass.session.ends_at);
     State::Approved { at: now, basis: Basis::BreakGlass, lapses_at, despite: None }
 }
 
 impl Request {
-    /// The event of a bypass of these policies and freezes.
+    /// Builds the event that records a bypass of these policies and freezes.
     pub(super) fn bypass_event<'a>(
         &self,
         bypass: &Bypass,
@@ -66,18 +66,18 @@ impl Request {
         }
     }
 
-    /// The session that bypasses its policies now. `None` where none ever did, where it is over, and where
-    /// it does not cover the request any more: its environment moved to another cluster, say.
+    /// Returns the session that currently bypasses the request's policies. Returns `None` if there never was one, if it
+    /// has ended, or if it no longer covers the request, for example because the environment moved to another cluster.
     pub(super) fn bypass_in_force<'a>(&self, facts: &'a Facts, now: Timestamp) -> Option<&'a Session> {
         let session = facts.sessions.in_force(self.session?, &facts.roster, now)?;
         session.grant.covers(self.action, &self.targets(), &facts.directory).then_some(session)
     }
 
-    /// While it waits for approval: the session that would have bypassed that, if it covered the API token by which the
-    /// request was opened.
+    /// For a pending request, returns the session that would have bypassed approval if it had covered the API token
+    /// that opened the request.
     pub fn session_without_token<'a>(&self, facts: &'a Facts, now: Timestamp) -> Option<&'a Session> {
         let token = self.token.filter(|_| self.state_at(now) == StateName::Pending)?;
-        // A session covers tokens of its holder only.
+        // A session covers only its holder's tokens.
         let in_person = Actor::member(self.opener().member_id()?);
         let targets = self.targets();
         let session =
@@ -85,8 +85,8 @@ impl Request {
         (!session.grant.tokens.contains(&token)).then_some(session)
     }
 
-    /// The claim of a bypassed request whose session lasts. What came in its way since it was opened
-    /// is bypassed, too, and told.
+    /// Claims a bypassed request during its session. Policies and freezes added since the request was opened are
+    /// bypassed too, and recorded in an event.
     pub(super) fn claim_bypassed(
         mut self,
         session: &Session,
@@ -118,23 +118,24 @@ impl Request {
         ClaimDecision { outcome, answer: Ok(claim) }
     }
 
-    /// What no session bypasses; `added` are the policies that apply since the request was opened.
+    /// Returns the violations that no session can bypass. `added` holds the policies that began to apply after the
+    /// request was opened.
     pub(super) fn never_bypassed(&self, facts: &Facts, digest: Digest, added: &[Matched]) -> Vec<Violation> {
         let mut violations = self.not_what_was_asked(facts, digest);
-        // A reason that a policy requires is required of who bypasses it, too.
+        // A policy that requires a reason also requires one for a bypass.
         violations.extend(reasons_required(&added.iter().collect::<Vec<_>>(), &self.reason));
         violations
     }
 
-    /// What stands in the way of a bypassed request after its session.
+    /// Returns the violations that block a bypassed request after its session has ended.
     pub(super) fn session_over(&self, facts: &Facts, digest: Digest) -> Vec<Violation> {
         let mut violations = vec![Violation::session_over()];
         violations.extend(self.not_what_was_asked(facts, digest));
         violations
     }
 
-    /// The claim of a bypassed request after its session: refused, and the approval ends with it. `Err`
-    /// where an earlier one was told of.
+    /// Refuses the claim of a bypassed request after its session has ended, and expires the approval. Returns `Err`,
+    /// with nothing to record, if such a claim was already recorded.
     pub(super) fn claim_after_session(
         self,
         facts: &Facts,
@@ -156,11 +157,11 @@ impl Request {
         Ok(ClaimDecision { outcome, answer })
     }
 
-    /// What the end of its session does to an approved request: its approval ends, too. `None` where it
-    /// rests on no session, or is approved no longer.
+    /// Expires the approval because its break-glass session has ended. Returns `None` if the request isn't currently
+    /// approved by a session.
     pub fn lose_session(mut self, now: Timestamp) -> Option<Outcome> {
         let State::Approved { basis: Basis::BreakGlass, lapses_at, .. } = self.state else { return None };
-        // It may have lapsed before, with nobody to write that down.
+        // The approval might have expired earlier without being recorded.
         self.state = State::Expired { at: now.min(lapses_at), approved: true, refused: false };
         let expired = Happening::RequestExpired { approved: true, session_over: true };
         Some(Outcome::new(self, Actor::System, now, expired))

@@ -1,4 +1,4 @@
-//! Cancelling (docs/rules.md, section 7).
+//! Cancelling a request (docs/rules.md, section 7).
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
@@ -7,14 +7,13 @@ use crate::facts::Facts;
 use crate::refusal::Refusal;
 
 impl Request {
-    /// Cancels a pending or approved request: by the requester, or by a member with
-    /// `requests.manage`.
+    /// Cancels a pending or approved request. Only the requester and members with `requests.manage` can cancel.
     pub fn cancel(mut self, facts: &Facts, by: Actor, comment: &str, now: Timestamp) -> Result<Outcome, Refusal> {
         let state = self.state_at(now);
         if state == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
         }
-        // Countersign itself cancels nothing.
+        // The system actor never cancels a request.
         let member = by.member_id().ok_or(Refusal::RequestNotFound)?;
         self.acts_for(member, facts)?;
         if !matches!(state, StateName::Pending | StateName::Approved) {

@@ -1,4 +1,4 @@
-//! The one-time taking of an approved request, and the report on its execution (docs/rules.md, section 8).
+//! Claiming an approved request exactly once, and reporting its result (docs/rules.md, section 8).
 
 use super::{Outcome, Request, State, StateName};
 use crate::Timestamp;
@@ -10,26 +10,26 @@ use crate::payload::Digest;
 use crate::policy::{Matched, resolve_over};
 use crate::refusal::{Refusal, Violation};
 
-/// What a claim leads to. A refused one is recorded too.
+/// The result of an attempt to claim a request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ClaimDecision {
-    /// To be recorded in either case.
+    /// The outcome to record, whether the claim succeeded or was refused.
     pub outcome: Outcome,
-    /// The claim, or every violation that stands in its way.
+    /// The claim's id, or all violations that block the claim.
     pub answer: Result<ClaimId, Refusal>,
 }
 
-/// What a claim finds when it checks everything again.
+/// The result of checking an approved request again at claim time.
 struct Check {
-    /// Everything that stands in its way.
+    /// All violations that block the claim.
     violations: Vec<Violation>,
-    /// Those of them that set the request back to pending.
+    /// The subset of `violations` that sets the request back to pending.
     lost: Vec<Violation>,
 }
 
 impl Request {
-    /// What a claim would be refused for at this instant, without claiming: every violation. Empty where a claim would
-    /// succeed, and for a request that is not approved, whose state says enough.
+    /// Returns the violations that would block a claim now, without claiming. Empty if a claim would succeed, or if the
+    /// request isn't approved.
     pub fn claim_violations(&self, facts: &Facts, now: Timestamp) -> Vec<Violation> {
         let approved = self.state_at(now) == StateName::Approved;
         if approved { self.check(facts, self.digest, now).violations } else { Vec::new() }
@@ -37,13 +37,12 @@ impl Request {
 
     /// Claims the request for execution by its requester or a member with `requests.manage`.
     ///
-    /// Everything is checked again at this instant: the state, the payload digest that the caller
-    /// presents, the freeze, each frozen policy with the live membership, and policies that match
-    /// only now. A quorum that no longer holds sets the request back to pending, with a new time
-    /// to wait. A request that break-glass bypassed is checked for its session instead.
+    /// Checks everything again: the state, the caller's payload digest, freezes, each frozen policy against the current
+    /// roster, and newly matching policies. If a quorum no longer holds, the request returns to pending with a new
+    /// deadline. For a bypassed request, its break-glass session is checked instead.
     ///
-    /// `Err` where there is nothing to record: no such request, no permission, not approved, and a claim
-    /// after the end of its session that is not the first.
+    /// Returns `Err` if there is nothing to record: a permission is missing, the request isn't approved, or a claim
+    /// after the session's end was already refused.
     pub fn claim(
         mut self,
         facts: &Facts,
@@ -86,8 +85,8 @@ impl Request {
         Ok(ClaimDecision { outcome, answer: Err(Refusal::Violations(violations)) })
     }
 
-    /// Sets an approved request back to pending where its approvals no longer suffice, so that people can approve it
-    /// again before anybody tries to claim it. `None` where they do, and where it rests on none.
+    /// Sets an approved request back to pending if its approvals no longer suffice, so that people can approve it again
+    /// before someone tries to claim it. Returns `None` if they still suffice, or if the request needed none.
     pub fn reopen(self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         let rests_on_approvals = self.state_at(now) == StateName::Approved && self.session.is_none();
         let lost = if rests_on_approvals { self.lost_quorums(facts) } else { Vec::new() };
@@ -103,10 +102,7 @@ impl Request {
         Some(Outcome::new(self, Actor::System, now, Happening::RequestReopened { violations: lost }))
     }
 
-    /// Claims the request on behalf of Countersign, for the executor that carries it out (`of` names it, in words).
-    ///
-    /// # Errors
-    /// As [`Request::claim`].
+    /// Claims the request as Countersign for an executor. `executor` is its display name, such as "project api".
     pub fn claim_for(
         self,
         facts: &Facts,
@@ -120,10 +116,7 @@ impl Request {
         Ok(decision)
     }
 
-    /// Has Countersign try again to claim an approved request for its executor, where something stood in the way.
-    ///
-    /// # Errors
-    /// A missing permission, and that it is not approved.
+    /// Asks Countersign to retry a blocked claim of an approved request for its executor.
     pub fn resume(self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Outcome, Refusal> {
         if let Some(member) = by.member_id() {
             self.acts_for(member, facts)?;
@@ -135,7 +128,7 @@ impl Request {
         Ok(Outcome::new(self, by, now, Happening::RequestResumed))
     }
 
-    /// Reports on the execution that a claim started.
+    /// Records the result of the execution that `claim` started.
     pub fn report(
         mut self,
         facts: &Facts,
@@ -166,10 +159,7 @@ impl Request {
         Ok(Outcome::new(self, by, now, happening))
     }
 
-    /// Takes what the executor in charge reports on the execution (`of` says whose it is: "project api").
-    ///
-    /// # Errors
-    /// As [`Request::report`].
+    /// Records the result that an executor reported. `executor` is its display name, such as "project api".
     pub fn report_for(
         self,
         facts: &Facts,
@@ -183,10 +173,7 @@ impl Request {
         Ok(outcome)
     }
 
-    /// Lets the execution fail without a report of the executor in charge.
-    ///
-    /// # Errors
-    /// As [`Request::report`].
+    /// Marks the execution as failed without a report from its executor.
     pub fn give_up_on(
         self,
         facts: &Facts,
@@ -200,7 +187,7 @@ impl Request {
         Ok(outcome)
     }
 
-    /// Checks an approved request again: the one place that knows what a claim is refused for.
+    /// Checks an approved request again. All reasons for refusing its claim are computed here.
     fn check(&self, facts: &Facts, digest: Digest, now: Timestamp) -> Check {
         if self.session.is_none() {
             let lost = self.lost_quorums(facts);
@@ -224,7 +211,7 @@ impl Request {
         lost.collect()
     }
 
-    /// What would be executed is something else than what was approved.
+    /// Returns violations if the payload differs from the approved one or the target was deleted.
     pub(super) fn not_what_was_asked(&self, facts: &Facts, digest: Digest) -> Vec<Violation> {
         let mut violations = Vec::new();
         if digest != self.digest {
@@ -251,7 +238,7 @@ impl Request {
         violations
     }
 
-    /// The enforced policies that apply now and did not when it was opened.
+    /// Returns the enforced policies that apply now but didn't when the request was opened.
     pub(super) fn policies_since(&self, facts: &Facts, now: Timestamp) -> Vec<Matched> {
         let (targets, zone) = (self.targets(), facts.settings.timezone);
         let current = resolve_over(&facts.policies, self.action, &targets, &facts.directory, zone, now).matched;

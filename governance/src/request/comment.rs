@@ -1,4 +1,4 @@
-//! Commenting without deciding.
+//! Comments and change requests, which don't decide a request.
 
 use super::{Outcome, Request, StateName};
 use crate::Timestamp;
@@ -8,7 +8,7 @@ use crate::ids::MemberId;
 use crate::refusal::Refusal;
 
 impl Request {
-    /// Adds a comment to the timeline, in any state but cancelled. The text has been checked not to be empty.
+    /// Adds a comment to the timeline, in any state except cancelled. The caller must check that the text isn't empty.
     pub fn comment(self, by: MemberId, comment: &str, now: Timestamp) -> Result<Outcome, Refusal> {
         if self.state.name() == StateName::Cancelled {
             return Err(Refusal::RequestNotFound);
@@ -16,11 +16,12 @@ impl Request {
         Ok(self.commented(by, comment, false, now))
     }
 
-    /// Requests changes: a comment by someone who can approve, if only as a delegate, marked as such. It decides nothing. The
-    /// request stays pending, and its author can still approve or reject it. The text has been checked not to be empty.
+    /// Adds a comment marked as a change request. Its author must be able to approve, at least as a delegate. The
+    /// request stays pending, and the author can still approve or reject it. The caller must check that the text isn't
+    /// empty.
     ///
-    /// # Errors
-    /// In this order: a cancelled request is not found, the member is not eligible, the request is no longer pending.
+    /// Refuses in this order: the request is cancelled (not found), the member isn't eligible, the request is no longer
+    /// pending.
     pub fn request_changes(
         self,
         facts: &Facts,

@@ -1,5 +1,5 @@
-//! Names of a target that were sent empty (docs/rules.md, section 2). An unset variable must not widen a target past a policy or
-//! a freeze, but some clients send empty fields for names that they don't have.
+//! Validates target names that were sent empty (docs/rules.md, section 2). An unset variable must not widen a target so
+//! that it escapes a policy or a freeze, but some clients send empty fields for names that they don't have.
 
 use crate::action::Action;
 use crate::facts::Facts;
@@ -7,7 +7,7 @@ use crate::fields::FieldErrors;
 use crate::resources::{Directory, Target};
 use std::iter::once;
 
-/// The names that were sent, but empty.
+/// The names of a target that the caller sent as empty strings.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct EmptyNames {
     pub project: bool,
@@ -16,8 +16,8 @@ pub(crate) struct EmptyNames {
 }
 
 impl EmptyNames {
-    /// Refuses the request if filling in the empty names could give a target with a policy or a freeze that `target` lacks. A
-    /// policy counts at any hour, so that the answer doesn't change with the time.
+    /// Refuses the request if filling in the empty names could give a target with a policy or a freeze that `target`
+    /// lacks. Time conditions are ignored, so that the result doesn't depend on the time.
     pub(crate) fn check(self, action: Action, target: &Target, facts: &Facts) -> Result<(), FieldErrors> {
         let Facts { directory, policies, .. } = facts;
         let protecting = |target: &Target| {
@@ -49,7 +49,7 @@ impl EmptyNames {
         Ok(())
     }
 
-    /// All targets that other names in place of the empty ones could give.
+    /// Returns every target that could result from filling in the empty names.
     fn completions(self, target: Target, directory: &Directory) -> impl Iterator<Item = Target> {
         let any_project = self.project && target.project.is_none();
         let projects = directory.projects().take_while(move |_| any_project);

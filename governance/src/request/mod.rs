@@ -1,4 +1,4 @@
-//! A request and its life (docs/rules.md, sections 6 to 8).
+//! A request and its life cycle (docs/rules.md, sections 6 to 8).
 //!
 //! ```text
 //! pending → approved → executing → succeeded | failed
@@ -6,8 +6,8 @@
 //! approved → expired | cancelled | pending (the quorum no longer holds)
 //! ```
 //!
-//! Every act is a method that takes the request as it is, the facts and the time, and gives an
-//! [`Outcome`] or a [`Refusal`](crate::Refusal). Nothing else changes a request.
+//! Every operation is a method that takes the current request, the facts and the time, and returns an [`Outcome`] or a
+//! [`Refusal`](crate::Refusal). Nothing else changes a request.
 
 mod bypass;
 mod cancel;
@@ -57,17 +57,17 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Review {
     pub by: MemberId,
-    /// The member as whose delegate they decided.
+    /// The member for whom the reviewer decided as a delegate.
     pub on_behalf_of: Option<MemberId>,
     pub verdict: Verdict,
     pub comment: String,
     pub at: Timestamp,
-    /// What confirmed it, where a policy of the request requires that.
+    /// The second factor that confirmed the review, if a policy of the request requires one.
     pub confirmed: Option<Factor>,
 }
 
 impl Review {
-    /// Whose decision it is, and who took it.
+    /// Returns the member whose decision this is, and the member who made it.
     pub fn name(&self) -> Approval {
         Approval { of: self.on_behalf_of.unwrap_or(self.by), by: self.by }
     }
@@ -80,22 +80,24 @@ pub struct Request {
     /// Counts from 1 in each organization.
     pub number: u64,
     pub action: Action,
-    /// What the action meant when the request was opened.
+    /// The action's definition when the request was opened.
     pub definition: Shared<Definition>,
     pub target: Target,
-    /// The cluster at which the target stood when the request was opened.
+    /// The target's cluster when the request was opened.
     pub cluster: Option<ClusterId>,
-    /// Whether the target names the cluster that hosted its environment then. That's the same target as without the cluster.
+    /// Whether the target explicitly names the cluster that hosted its environment at the time. Such a target is
+    /// equivalent to the one without the cluster.
     pub names_host: bool,
-    /// What it touches, where that is more than the target: policies that match at any of these
-    /// apply.
+    /// All targets that the request affects, if it affects more than `target`. A policy applies if it matches any of
+    /// them.
     pub touches: BTreeSet<Target>,
-    /// The target in words, as it was when the request was opened.
+    /// The target's display name when the request was opened.
     pub target_name: String,
-    /// The member who asks. For an API token, the member who started the job, or the token's owner where no one knows.
+    /// The requesting member. For an API token, the member who started the job, or the token's owner if the starter is
+    /// unknown.
     pub requester: MemberId,
     pub token: Option<TokenId>,
-    /// The owner of the API token, a member or a service account, where it's known who started the job. It may be the
+    /// The API token's owner, a member or a service account. Set only if the job's starter is known, and can equal the
     /// requester.
     pub opened_by: Option<MemberId>,
     pub reason: String,
@@ -103,41 +105,42 @@ pub struct Request {
     pub gate: Gate,
     /// The break-glass session that bypassed its policies, if one did.
     pub session: Option<BreakGlassSessionId>,
-    /// What it bypassed at its opening, and what more at its claim. Kept in the events that tell of it.
+    /// The policies and freezes bypassed at opening, and any additional ones at the claim. Loaded from the bypass
+    /// events.
     pub bypassed: Vec<Bypassed>,
-    /// The policies that applied when it was opened, each frozen in its version of then.
+    /// The policies that applied when the request was opened, each frozen at its version of that time.
     pub matched: Vec<Matched>,
-    /// In force; a retracted one is not among them.
+    /// The current reviews, without retracted ones.
     pub reviews: Vec<Review>,
     pub state: State,
     pub opened_at: Timestamp,
-    /// The request that this one follows, by id and number.
+    /// The id and number of the earlier request that this one resubmits.
     pub resubmission_of: Option<(RequestId, u64)>,
-    /// While it is pending: the newest request that asks for the same and stands, by id and number. A fact
-    /// about other requests, so it is read with the request and never kept.
+    /// For a pending request, the id and number of the newest request that supersedes it. Derived from other requests
+    /// when loading, and never stored.
     pub superseded_by: Option<(RequestId, u64)>,
-    /// While it is approved: the newest request for the same that has run since the approval, by id and number. Read
-    /// with the request and never kept, as above; lists leave it out.
+    /// For an approved request, the id and number of the newest request for the same action and target that has run
+    /// since the approval. Derived when loading and never stored. Lists leave it out.
     pub ran_since: Option<(RequestId, u64)>,
-    /// When those who can finish it were last nudged.
+    /// The time of the last nudge.
     pub nudged_at: Option<Timestamp>,
-    /// When it was last set back to pending, if it was.
+    /// The last time that the request was set back to pending.
     pub reopened_at: Option<Timestamp>,
-    /// The reminders of its policies that were sent, and when.
+    /// The reminder stages already sent, with the time of each.
     pub reminded: BTreeMap<ReminderStage, Timestamp>,
 }
 
-/// How long a request waits before it is shown as stale.
+/// The waiting time after which a pending request is shown as stale.
 pub const STALE_AFTER: TimeDelta = TimeDelta::days(1);
 
 impl Request {
-    /// What its events are about: "#42 release.deploy to api / production".
+    /// Returns the subject of the request's events, such as "#42 release.deploy to api / production".
     pub fn subject(&self) -> String {
         format!("#{} {}", self.number, self.action.on(&self.target_name))
     }
 
-    /// The changes of policies that it asks for with its payload, as long as they can be compared with what is in force: while
-    /// it is pending or approved. `None` where it asks for something else, too.
+    /// Returns the policy changes in the payload. Returns `None` for other actions, and unless the request is pending
+    /// or approved, because only then can the changes be compared with the current policies.
     pub fn asked_changes(&self, payload: &Payload, now: Timestamp) -> Option<ChangeSet> {
         let open = matches!(self.state_at(now), StateName::Pending | StateName::Approved);
         match payload {
@@ -146,80 +149,80 @@ impl Request {
         }
     }
 
-    /// Who opened it: the requester, or the owner of the API token in use.
+    /// Returns the actor who opened the request: the requester, or the owner of the API token used.
     pub fn opener(&self) -> Actor {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
     }
 
-    /// The owner of the API token that opened it, if that isn't the requester: someone else started the job.
+    /// Returns the owner of the API token that opened the request, if someone else started the job and is the
+    /// requester.
     pub fn opened_for_requester_by(&self) -> Option<MemberId> {
         self.opened_by.filter(|owner| *owner != self.requester)
     }
 
-    /// Who can't approve it where a policy bars the requester: also the owner of the API token.
+    /// Returns the members who can't approve if a policy bars the requester: the requester and the API token's owner.
     pub fn requesters(&self) -> Requesters {
         Requesters::from(self.requester).and(self.opened_by)
     }
 
-    /// Whether a member asked for it, or a member's or service account's API token did.
+    /// Returns whether the member or service account is the requester, or owns the API token that opened the request.
     pub fn is_of(&self, member: MemberId) -> bool {
         self.requesters().contains(member)
     }
 
-    /// Where it is gated: at what it touches, or at its target.
+    /// Returns the targets to match policies against: `touches`, or `target` if that is empty.
     fn targets(&self) -> Vec<Target> {
         targets(self.target, &self.touches)
     }
 
-    /// The projects, environments and clusters that it is aimed at or touches.
+    /// Returns the projects, environments and clusters that the request targets or affects.
     pub fn places(&self, directory: &Directory) -> BTreeSet<Place> {
         let targets = self.touches.iter().chain([&self.target]);
         targets.flat_map(|target| Place::of(target, directory)).filter(|place| *place != Place::Organization).collect()
     }
 
-    /// The matched policies that gate it.
+    /// Returns the matched policies that are enforced, not just observed.
     pub fn enforced(&self) -> impl Iterator<Item = &Matched> {
         self.matched.iter().filter(|matched| matched.enforced())
     }
 
-    /// Whether each approval must be confirmed with a passkey or a code: one of its enforced policies requires that.
+    /// Returns whether an enforced policy requires each approval to be confirmed with a passkey or a code.
     pub fn requires_step_up(&self) -> bool {
         self.enforced().any(|matched| matched.policy.template.require_step_up)
     }
 
-    /// The policies that gate it.
     fn gates(&self) -> Vec<&Policy> {
         self.enforced().map(|matched| &matched.policy).collect()
     }
 
-    /// The approvals in force.
+    /// Returns the current approvals.
     pub fn approvals(&self) -> impl Iterator<Item = Approval> {
         self.reviews.iter().filter(|review| review.verdict == Verdict::Approve).map(Review::name)
     }
 
-    /// Where every enforced policy stands, by the roster as it is.
+    /// Evaluates every enforced policy against the current roster.
     pub fn verdicts(&self, roster: &Roster) -> Vec<PolicyVerdict> {
         self.enforced().map(|matched| evaluate(&matched.policy, self.approvals(), self.requesters(), roster)).collect()
     }
 
-    /// Whether every enforced policy is satisfied.
+    /// Returns whether every enforced policy is satisfied.
     pub fn quorum_holds(&self, roster: &Roster) -> bool {
         self.verdicts(roster).iter().all(|verdict| verdict.satisfied)
     }
 
-    /// The smallest set of members who would finish it, over every enforced policy together and from
-    /// the approvals in force; `None` where nobody could. Its complexity: [`crate::evaluation::smallest`].
+    /// Returns the smallest set of members whose additional approvals would satisfy all enforced policies, or `None` if
+    /// there is no such set. See [`crate::evaluation::smallest`] for the complexity.
     pub fn finish(&self, roster: &Roster) -> Option<Finish> {
         self.recall(roster, finish)
     }
 
-    /// Undecided for more than a day.
+    /// Returns whether the request is pending and was opened more than a day ago.
     pub fn stale(&self, now: Timestamp) -> bool {
         self.state_at(now) == StateName::Pending && now - self.opened_at > STALE_AFTER
     }
 
-    /// Whether a member or service account may act for the requester: the requester, the owner of the API token that opened
-    /// it, or who manages requests.
+    /// Checks that a member or service account can act for the requester. The requester, the owner of the API token
+    /// that opened the request, and members with `requests.manage` can.
     pub fn acts_for(&self, member: MemberId, facts: &Facts) -> Result<(), crate::Refusal> {
         let own = self.is_of(member) && facts.roster.can_act(member);
         if own || facts.roster.may(member, Permission::RequestsManage) {
@@ -230,7 +233,7 @@ impl Request {
     }
 }
 
-/// The targets at which policies match for a request that touches these.
+/// Returns the targets to match policies against: `touches`, or `target` if that is empty.
 pub(crate) fn targets(target: Target, touches: &BTreeSet<Target>) -> Vec<Target> {
     if touches.is_empty() { vec![target] } else { touches.iter().copied().collect() }
 }

@@ -1,4 +1,4 @@
-//! Whom a request waits for, and in whose name they decide (docs/rules.md, sections 5 and 7).
+//! The approvers that a request waits for, and on whose behalf they can review it (docs/rules.md, sections 5 and 7).
 
 use super::{Request, Review, StateName};
 use crate::evaluation::{Needed, takes_part, taking_part};
@@ -9,8 +9,8 @@ use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 
 impl Request {
-    /// Everyone whose approval can still be part of finishing it, and the delegates who can give it for them. Its
-    /// complexity: [`taking_part`], and [`takes_part`] for each delegation of one of them.
+    /// Returns the members whose approval can still help to satisfy the policies, and the delegates who can approve for
+    /// them. Costs one call of [`taking_part`], plus one of [`takes_part`] for each of these members' delegations.
     pub fn finishers(&self, roster: &Roster) -> BTreeSet<MemberId> {
         let (policies, requester) = (self.gates(), self.requesters());
         let approved: BTreeSet<Approval> = self.approvals().collect();
@@ -26,8 +26,8 @@ impl Request {
         all
     }
 
-    /// What `work` finds by looking at every member. Pipelines and open pages ask about the same request again and again, so
-    /// the roster remembers it. The type of the answer tells which work it was.
+    /// Runs `work`, a computation that scans all members, and caches the result in the roster, because pipelines and
+    /// open pages poll the same request. The result's type identifies the computation in the cache.
     pub(super) fn recall<A: Clone + Send + 'static>(
         &self,
         roster: &Roster,
@@ -42,14 +42,13 @@ impl Request {
             .recall(question, |(requesters, approved, _)| work(&policies, approved, *requesters, roster))
     }
 
-    /// Whom it waits for: everyone who can still finish it while it is pending, and no one otherwise. Its complexity is that
-    /// of [`Request::finishers`].
+    /// Returns [`Request::remaining_approvers`] while the request is pending, and no one otherwise.
     pub fn waits_for(&self, roster: &Roster) -> BTreeSet<MemberId> {
         if self.state.name() == StateName::Pending { self.finishers(roster) } else { BTreeSet::new() }
     }
 
-    /// Whether it needs a member: it is pending, and their approval brings it closer to being approved ([`Needed`]), be it
-    /// in their own name or as a delegate. What a member's inbox and its number of requests are made of.
+    /// Returns whether the request is pending and the member's approval, in their own name or as a delegate, would
+    /// bring it closer to being approved ([`Needed`]). A member's inbox and its count are based on this check.
     pub fn needs(&self, member: MemberId, roster: &Roster) -> bool {
         let mut names = Approval::each_by(member, roster).filter(|name| self.is_free(*name));
         self.state.name() == StateName::Pending && names.any(|name| self.needs_approval(name, roster))
@@ -59,15 +58,16 @@ impl Request {
         Needed::new(approval, roster).by(&self.gates(), &self.approvals().collect(), self.requesters())
     }
 
-    /// Whether a member may review it as far as eligibility goes, and the bar if not: in their own name, or in that of
-    /// the [`Approval`]. An approval counts for every policy for which it is eligible, so one is enough.
+    /// Checks whether a member is eligible to review, in their own name or on behalf of the member in the [`Approval`].
+    /// Being eligible for one enforced policy is enough, because an approval counts for every policy that it's eligible
+    /// for.
     pub fn eligibility(&self, name: impl Into<Approval>, roster: &Roster) -> Result<(), Bar> {
         let name: Approval = name.into();
         let mut bar = Bar::NotNamed;
         for matched in self.enforced() {
             match name.eligibility(&matched.policy, self.requesters(), roster) {
                 Eligibility::Eligible(_) => return Ok(()),
-                // That one is the requester, or inactive, says more than not being named.
+                // "Is the requester" and "is inactive" are more informative reasons than "isn't named".
                 Eligibility::NotEligible(next) if bar == Bar::NotNamed => bar = next,
                 Eligibility::NotEligible(_) => {}
             }
@@ -75,9 +75,9 @@ impl Request {
         Err(bar)
     }
 
-    /// In whose names a member may review it, as far as eligibility goes: their own, and those of members whose delegate
-    /// they are and for whom no one has decided. The first is meant where none is said: their own, unless only the approval
-    /// of someone else would help.
+    /// Returns the names in which a member is eligible to review: their own, and those of members who delegated to them
+    /// and haven't decided yet. The first entry is the default. It's the member's own name, unless only someone else's
+    /// approval would help.
     pub fn names(&self, member: MemberId, roster: &Roster) -> Vec<Approval> {
         let free = Approval::each_by(member, roster).filter(|name| self.is_free(*name));
         let mut names: Vec<Approval> = free.filter(|name| self.eligibility(*name, roster).is_ok()).collect();
@@ -87,7 +87,7 @@ impl Request {
         names
     }
 
-    /// Whether someone can still decide in this name.
+    /// Returns whether someone can still decide in this name.
     pub(super) fn is_free(&self, name: Approval) -> bool {
         name.is_free(self.reviews.iter().map(Review::name))
     }

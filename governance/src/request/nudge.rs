@@ -1,4 +1,4 @@
-//! Nudging those who can still finish a request that waits for too long.
+//! Nudging the remaining approvers of a stale request.
 
 use super::{Outcome, Request, STALE_AFTER, StateName};
 use crate::Timestamp;
@@ -11,16 +11,16 @@ use crate::people::Roster;
 use crate::refusal::Refusal;
 use chrono::TimeDelta;
 
-/// How long the next nudge has to wait.
+/// The minimum time between two nudges of a request.
 pub const NUDGE_PAUSE: TimeDelta = TimeDelta::hours(4);
 
-/// How many members the event of a nudge names.
+/// The maximum number of members that a nudge event lists by name.
 const NAMED: usize = 20;
 
 impl Request {
-    /// Whom a nudge by a member reminds, by name: [`Request::finishers`], but for the member.
+    /// Returns [`Request::remaining_approvers`] without the nudging member, sorted by name.
     ///
-    /// Refused with [`Refusal::NobodyToNudge`] where there is nobody, which says why.
+    /// Fails with [`Refusal::NobodyToNudge`] and an explanation if no one is left.
     pub fn nudged(&self, by: MemberId, roster: &Roster) -> Result<Vec<MemberId>, Refusal> {
         let mut all: Vec<MemberId> = self.finishers(roster).into_iter().collect();
         if all == [by] {
@@ -46,7 +46,7 @@ impl Request {
         Ok(all)
     }
 
-    /// Whether the rules on time let it be nudged at an instant.
+    /// Checks that the request is stale and that the last nudge was long enough ago.
     pub fn nudge_due(&self, now: Timestamp) -> Result<(), Refusal> {
         let waited = now - self.opened_at;
         if !self.stale(now) {
@@ -58,8 +58,8 @@ impl Request {
         }
     }
 
-    /// Nudges `whom`, which is what [`Request::nudged`] gives: by the requester, or by a member with
-    /// `requests.manage`, in person. Only a stale request can be nudged, and at most once within
+    /// Nudges `recipients`, the result of [`Request::nudge_recipients`]. Only the requester and members with
+    /// `requests.manage` can nudge, and only in person. The request must be stale, and can be nudged at most once per
     /// [`NUDGE_PAUSE`].
     pub fn nudge(
         mut self,

@@ -13,7 +13,7 @@ use crate::refusal::{Refusal, Violation};
 use crate::resources::Target;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What [`Request::open`] makes a request of. The target has been checked to suit the action
+/// The input to [`Request::open`]. The caller must check that the target suits the action
 /// ([`crate::Directory::check`]).
 #[derive(Clone, Debug)]
 pub struct RequestInput {
@@ -21,14 +21,14 @@ pub struct RequestInput {
     pub number: u64,
     pub action: Action,
     pub target: Target,
-    /// What it touches, where that is more than the target.
+    /// All targets that the request affects, if it affects more than `target`.
     pub touches: BTreeSet<Target>,
-    /// Who counts as the requester: see [`Request::requester`].
+    /// See [`Request::requester`].
     pub requester: MemberId,
     pub token: Option<TokenId>,
     /// See [`Request::opened_by`].
     pub opened_by: Option<MemberId>,
-    /// Who started the job, as the caller told it.
+    /// The person who started the job, as reported by the caller.
     pub triggered_by: Option<TriggerRef>,
     pub reason: String,
     pub digest: Digest,
@@ -36,13 +36,13 @@ pub struct RequestInput {
 }
 
 impl RequestInput {
-    /// Who opens it: the requester, or the owner of the API token in use.
+    /// Returns the actor who opens the request: the requester, or the owner of the API token used.
     pub fn actor(&self) -> Actor {
         Actor::Member { id: self.opened_by.unwrap_or(self.requester), token: self.token }
     }
 
-    /// The policies that block it because no one knows who started the job, or no ID token proves it. Under break-glass none
-    /// do: it needs no approval.
+    /// Returns a violation for each policy that blocks the request because the job's starter is unknown, or isn't
+    /// proved by an ID token. Returns none under break-glass, which needs no approval.
     fn unknown_trigger(&self, decision: &GateDecision, facts: &Facts) -> Vec<Violation> {
         let told = self.triggered_by.as_ref().map(|told| told.name.as_str());
         if self.token.is_none() || decision.bypass.is_some() {
@@ -57,8 +57,8 @@ impl RequestInput {
 }
 
 impl Request {
-    /// Opens a request: allowed, bypassed or pending. Refused with [`Refusal::MayNot`] where a permission is
-    /// missing, and with every violation at once where governance checks stand in the way.
+    /// Opens a request as allowed, bypassed or pending. Fails with [`Refusal::MayNot`] if a permission is missing, and
+    /// with all violations at once if governance checks fail.
     pub fn open(input: RequestInput, facts: &Facts, now: Timestamp) -> Result<Outcome, Refusal> {
         let actor = input.actor();
         let may = |needed: Permission| actor.member_id().is_some_and(|id| facts.roster.may(id, needed));
@@ -128,7 +128,7 @@ impl Request {
         }
         Ok(match gate {
             Gate::Allowed => outcome.and(Actor::System, now, Happening::RequestApproved { basis: Basis::NoPolicy }),
-            // A quorum that asks for nothing cannot be saved, yet the rule is the same for it.
+            // An empty quorum can't be saved, but would be satisfied at once like any other complete quorum.
             Gate::Pending | Gate::Blocked | Gate::Bypassed => match outcome.request.clone().reconsider(facts, now) {
                 Some(next) => outcome.then(next),
                 None => outcome,
@@ -137,7 +137,7 @@ impl Request {
     }
 }
 
-/// The approved state, with the time to claim it.
+/// Returns the approved state, with the deadline for claiming the request.
 pub(super) fn approved(basis: Basis, facts: &Facts, now: Timestamp) -> State {
     State::Approved { at: now, basis, lapses_at: now + facts.settings.approval_ttl, despite: None }
 }

@@ -1,4 +1,4 @@
-//! What an act leads to.
+//! The result of an operation on a request.
 
 use super::Request;
 use crate::Timestamp;
@@ -6,9 +6,9 @@ use crate::event::{Actor, Event, Happening};
 use crate::execution::GivenUp;
 use crate::resources::Target;
 
-/// The request in its new state, with the events that tell how it came there.
+/// A request in its new state, with the events that record the change.
 ///
-/// INVARIANT: there is at least one event, so nothing changes unseen.
+/// INVARIANT: there is at least one event, so no change goes unrecorded.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Outcome {
     pub request: Request,
@@ -16,12 +16,11 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// The outcome of an act.
     pub fn new(request: Request, actor: Actor, at: Timestamp, happening: Happening) -> Self {
         Self { request, events: Vec::new() }.and(actor, at, happening)
     }
 
-    /// The same, with a further event.
+    /// Appends another event.
     #[must_use]
     pub fn and(mut self, actor: Actor, at: Timestamp, happening: Happening) -> Self {
         let subject = self.request.subject();
@@ -31,7 +30,7 @@ impl Outcome {
         self
     }
 
-    /// Lets the claim or the result, if there is one, tell whose executor has or had the request.
+    /// Sets the executor's name on all claim and result events.
     pub(super) fn name_executor(&mut self, of: &str) {
         for event in &mut self.events {
             if let Happening::RequestClaimed { executor, .. }
@@ -44,7 +43,7 @@ impl Outcome {
         }
     }
 
-    /// Lets the failure, if there is one, tell that its executor did not report it, and why it is one.
+    /// Marks the failure event, if there is one, as given up by Countersign instead of reported by the executor.
     pub(super) fn give_up(&mut self, why: GivenUp) {
         for event in &mut self.events {
             if let Happening::RequestFailed { given_up, .. } = &mut event.happening {
@@ -53,7 +52,7 @@ impl Outcome {
         }
     }
 
-    /// Why it failed without a report of its executor, if it did.
+    /// Returns the reason if the request failed without a report from its executor.
     pub fn given_up(&self) -> Option<GivenUp> {
         self.events.iter().find_map(|event| match event.happening {
             Happening::RequestFailed { given_up, .. } => given_up,
@@ -61,12 +60,12 @@ impl Outcome {
         })
     }
 
-    /// The events, in the order in which they happened.
+    /// Returns the events in chronological order.
     pub fn events(&self) -> &[Event] {
         &self.events
     }
 
-    /// This outcome followed by what came next for its request.
+    /// Appends the events of `next` and adopts its request.
     #[must_use]
     pub fn then(mut self, next: Self) -> Self {
         self.events.extend(next.events);

@@ -1,5 +1,5 @@
-//! Gating a pending request anew by the current versions of its policies (docs/rules.md, section 12: a request
-//! keeps the versions that were frozen when it was opened, until an administrator decides otherwise).
+//! Re-evaluating a pending request under the current versions of its policies (docs/rules.md, section 12). A request
+//! keeps the versions that were frozen when it was opened, until an administrator re-evaluates it.
 
 use super::{Outcome, Request, Review, StateName, Verdict};
 use crate::Timestamp;
@@ -12,23 +12,22 @@ use crate::policy::resolve_over;
 use crate::refusal::{Refusal, Violation};
 
 impl Request {
-    /// The current version of a policy that was frozen in an older one; `None` where the frozen one
-    /// is current, or the policy can gate nothing any more.
+    /// Returns the policy's current version number if it's newer than the frozen one. Returns `None` if the frozen
+    /// version is current, or if the policy is no longer active.
     pub fn newer_version(&self, policy: TemplateId, facts: &Facts) -> Option<u32> {
         let frozen = self.matched.iter().find(|matched| matched.policy.id == policy)?.policy.version;
         facts.policies.policy(policy).map(|current| current.version).filter(|version| *version > frozen)
     }
 
-    /// Puts a pending request under the current versions of its policies, by a member with
-    /// `policies.manage`. Policies of which there is no newer version stay as they are. A newer
-    /// version that would not have applied when the request was opened gates it no longer. Reviews
-    /// stay, but for approvals that a newer version requires to be confirmed and that weren't. The request is approved
-    /// where they complete the new quorums.
+    /// Moves a pending request to the current versions of its policies. Requires `policies.manage`. Policies without a
+    /// newer version stay unchanged. A policy is dropped if its newer version wouldn't have applied when the request
+    /// was opened. Reviews are kept, except unconfirmed approvals if a newer version requires confirmation. The request
+    /// is approved if the reviews satisfy the new quorums.
     ///
-    /// Refused where there is no newer version, where the request is no longer pending, and with a
-    /// violation where a newer version requires a reason and none was given.
+    /// Fails if there is no newer version or the request is no longer pending. Fails with a violation if a newer
+    /// version requires a reason and none was given.
     pub fn reevaluate(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Outcome, Refusal> {
-        // Countersign itself leaves requests under what they were opened with.
+        // The system actor never re-evaluates a request.
         let member = by.member_id().ok_or(Refusal::RequestNotFound)?;
         if !facts.roster.may(member, Permission::PoliciesManage) {
             return Err(Refusal::MayNot(Permission::PoliciesManage));
@@ -63,7 +62,7 @@ impl Request {
         let mut violations: Vec<_> = wants.map(|matched| Violation::reason_required(&matched.policy)).collect();
         if self.token.is_some() {
             let by_account = facts.roster.service_account(self.requester).is_some();
-            // A request doesn't keep whether that was proved, so a policy that demands it takes none over.
+            // A request doesn't store whether its starter was proved, so it can't move to a policy that requires proof.
             let starter = JobStarter { is_known: self.opened_by.is_some(), is_proved: false, told: None };
             violations.extend(known_triggers_required(self.enforced(), by_account, starter));
         }
@@ -78,7 +77,7 @@ impl Request {
         })
     }
 
-    /// Ends the approvals that were not confirmed, if they must be by now. Gives whose they were: they can approve again.
+    /// Removes unconfirmed approvals if confirmation is now required. Returns their authors, who can approve again.
     fn drop_unconfirmed(&mut self, facts: &Facts) -> Vec<MemberRef> {
         if !self.requires_step_up() {
             return Vec::new();

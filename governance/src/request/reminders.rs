@@ -1,7 +1,7 @@
-//! Telling again of a request that waits long, and then a team (the policies' reminders).
+//! Reminders and escalations for requests that stay pending for a long time.
 //!
-//! The clock of a request starts when it became pending. Each stage of a policy comes once for a request and a version
-//! of the policy, however late it is found to be due, and only while the policy is not satisfied.
+//! The timer starts when the request becomes pending. Each stage fires once per request and policy version, however
+//! late it's checked, and only while the policy is unsatisfied.
 
 use super::{Outcome, Request, StateName};
 use crate::Timestamp;
@@ -14,10 +14,10 @@ use crate::policy::reminders::{Reminders, Stage};
 use chrono::TimeDelta;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How long after a look at which nothing was due there is another one at the latest.
+/// The maximum delay until the next check, after a check that found nothing due.
 const AGAIN: TimeDelta = TimeDelta::hours(1);
 
-/// A stage of a policy in one version.
+/// The reminder or escalation stage of one policy version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ReminderStage {
     pub policy: TemplateId,
@@ -25,30 +25,30 @@ pub struct ReminderStage {
     pub stage: Stage,
 }
 
-/// What is to be told now.
+/// A reminder or escalation that is due now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Those for whom the request waits are told again: once, however many policies are due.
+    /// Reminds the awaited approvers once, however many policies are due.
     Remind { policies: Vec<PolicyRef> },
-    /// A team is told: once, however many policies name it.
+    /// Notifies a team once, however many policies name it.
     Escalate { team: TeamId, policies: Vec<PolicyRef> },
 }
 
-/// What comes next of a request that waits.
+/// The next reminder or escalation of a pending request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Upcoming {
     pub at: Timestamp,
-    /// The team that is told; `None` for a reminder.
+    /// The team to escalate to. `None` for a reminder.
     pub team: Option<TeamId>,
 }
 
 impl Request {
-    /// Since when it is pending, while it is: since it was opened, or since it was set back to pending.
+    /// Returns when the request last became pending, by being opened or reopened.
     pub fn pending_since(&self) -> Timestamp {
         self.reopened_at.unwrap_or(self.opened_at)
     }
 
-    /// The stages that have not come yet, each with its policy and its time.
+    /// Returns the stages that haven't fired yet, each with its policy and due time.
     fn stages(&self) -> impl Iterator<Item = (&Matched, ReminderStage, Timestamp)> {
         let since = self.pending_since();
         let stages = self.enforced().flat_map(move |matched| {
@@ -65,22 +65,22 @@ impl Request {
         evaluate(&matched.policy, self.approvals(), self.requesters(), roster).satisfied
     }
 
-    /// The instant from which on [`Request::due`] may give something; `None` where nothing is to come. The membership
-    /// is not looked at: at that instant a policy may turn out to be satisfied.
+    /// Returns the earliest time at which [`Request::due_reminders`] can return something, or `None` if no stage is
+    /// left. The roster is ignored, so the policy can turn out to be satisfied by then.
     pub fn next_look(&self) -> Option<Timestamp> {
         let pending = self.state.name() == StateName::Pending;
         self.stages().map(|(_, _, at)| at).min().filter(|_| pending)
     }
 
-    /// When to look again where nothing was due at an instant: when the next stage comes, and within an hour, since a stage
-    /// that has come may become due by a change of membership.
+    /// Returns when to check again after a check found nothing due: at the next stage, but within an hour, because a
+    /// membership change can make a past stage due.
     pub fn look_again(&self, now: Timestamp) -> Timestamp {
         let next = self.stages().map(|(_, _, at)| at).filter(|at| *at > now).min();
         next.map_or(now + AGAIN, |next| next.min(now + AGAIN))
     }
 
-    /// What comes next, by the roster as it is, unless the request is decided before; `None` also where it would come
-    /// after the deadline.
+    /// Returns the next reminder or escalation under the current roster. Returns `None` if none comes before the
+    /// deadline.
     pub fn upcoming(&self, roster: &Roster, now: Timestamp) -> Option<Upcoming> {
         let deadline = self.state.deadline().filter(|_| self.state_at(now) == StateName::Pending)?;
         let open = self.stages().filter(|(matched, _, at)| *at < deadline && !self.satisfied(matched, roster));
@@ -91,10 +91,10 @@ impl Request {
         Some(Upcoming { at, team })
     }
 
-    /// What is to be told of it at an instant: nothing unless it is pending, nothing before its time, nothing that was
-    /// told before, and nothing for a policy that is satisfied. Nobody is reminded where it waits for nobody.
+    /// Returns the reminders and escalations of a pending request that are due at `now`. Skips stages that were already
+    /// sent and policies that are satisfied. No reminder is due if the request has no awaited approvers.
     ///
-    /// The cost is that of [`Request::finishers`].
+    /// Costs as much as [`Request::remaining_approvers`].
     pub fn due(&self, roster: &Roster, now: Timestamp) -> Vec<Step> {
         if self.state_at(now) != StateName::Pending {
             return Vec::new();
@@ -117,7 +117,7 @@ impl Request {
         remind.into_iter().chain(escalate).collect()
     }
 
-    /// Tells what is due, by Countersign itself; `None` where nothing is.
+    /// Records the due reminders and escalations as system events. Returns `None` if nothing is due.
     pub fn remind(mut self, roster: &Roster, now: Timestamp) -> Option<Outcome> {
         let steps = self.due(roster, now);
         let mut happenings = Vec::new();
@@ -136,8 +136,7 @@ impl Request {
         Some(happenings.fold(first, |outcome, next| outcome.and(Actor::System, now, next)))
     }
 
-    /// The members whom an escalation to a team tells: its active members, but for the requester and the owner of the API
-    /// token.
+    /// Returns the team's active members, except the requester and the API token's owner.
     pub fn escalated_to(&self, team: TeamId, roster: &Roster) -> BTreeSet<MemberId> {
         roster.in_team(team).iter().copied().filter(|id| !self.is_of(*id)).collect()
     }

@@ -1,4 +1,4 @@
-//! Reviewing: approve, reject, retract one's approval (docs/rules.md, section 7).
+//! Approving, rejecting and retracting an approval (docs/rules.md, section 7).
 
 use super::open::approved;
 use super::{Basis, Outcome, Request, Review, State, StateName, Verdict};
@@ -11,8 +11,8 @@ use crate::policy::Approval;
 use crate::refusal::Refusal;
 
 impl Request {
-    /// Records a review by a member in their own name who knows of no newer request, and confirms an approval where that is
-    /// required ([`Request::review_knowing`]).
+    /// Shorthand for [`Request::review_with_options`]: reviews in the member's own name, acknowledges no newer request,
+    /// and treats an approval as confirmed.
     pub fn review(
         self,
         facts: &Facts,
@@ -24,13 +24,16 @@ impl Request {
         self.review_knowing(facts, by, verdict, comment, None, Some(Confirmation { by: Factor::Passkey, at: now }), now)
     }
 
-    /// Records a review by a member in person, in their own `name` or in that of a member whose delegate they are.
-    /// Refused, in this order: a cancelled request is not found; the name is not eligible, or the delegation is not in
-    /// force; the member has reviewed already, or someone has decided in that name; the request is no longer pending; it
-    /// is superseded, and an approval does not name the `newer` request of now by its number; one of its policies
-    /// requires approvals to be confirmed, and the member in person didn't confirm this one.
+    /// Records a review that a member makes in person, in their own `name` or as a delegate. One rejection rejects the
+    /// request. An approval that completes every quorum approves it.
     ///
-    /// One rejection rejects the request. An approval that completes every quorum approves it.
+    /// Refuses in this order:
+    /// 1. The request is cancelled (not found).
+    /// 2. The name isn't eligible, or the delegation isn't active.
+    /// 3. The member has already reviewed, or someone has already decided in that name.
+    /// 4. The request is no longer pending.
+    /// 5. The request is superseded, and an approval doesn't give the superseding request's number in `newer`.
+    /// 6. A policy requires approvals to be confirmed, and the reviewer didn't confirm this one.
     pub fn review_knowing(
         mut self,
         facts: &Facts,
@@ -47,7 +50,7 @@ impl Request {
         }
         let name: Approval = name.into();
         let (by, on_behalf_of, roster) = (name.by, name.on_behalf_of(), &facts.roster);
-        // A roster can be some moments old. That a delegation is over counts at once.
+        // The roster can be slightly stale, but the end of a delegation must take effect at once.
         let holds = |of| {
             let delegation = roster.delegation_of(of).filter(|delegation| delegation.to == by);
             delegation.is_some_and(|delegation| delegation.holds(facts.settings.timezone, now))
@@ -83,8 +86,8 @@ impl Request {
         })
     }
 
-    /// Takes one's own approval back while the request is pending. It stays in the timeline, and
-    /// the member may review anew.
+    /// Retracts the member's approval of a pending request. The approval stays in the timeline, and the member can
+    /// review again.
     pub fn retract(mut self, by: MemberId, now: Timestamp) -> Result<Outcome, Refusal> {
         let state = self.state_at(now);
         if state == StateName::Cancelled {
@@ -101,9 +104,9 @@ impl Request {
         Ok(Outcome::new(self, Actor::member(by), now, Happening::ReviewRetracted))
     }
 
-    /// Approves a pending request whose quorums hold by the roster as it is now: after an
-    /// approval, or after a change of membership made an earlier approval count. `None` where
-    /// nothing changes, and for a superseded one, which only somebody who knows of the newer approves.
+    /// Approves a pending request if its quorums hold under the current roster, for example after a membership change
+    /// made an earlier approval count. Returns `None` if nothing changes. Skips a superseded request, which only a
+    /// reviewer who acknowledges the newer one can approve.
     pub fn reconsider(self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         if self.superseded_by.is_some() { None } else { self.complete(facts, now) }
     }

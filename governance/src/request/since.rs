@@ -1,43 +1,42 @@
-//! What changed since the request that another one follows.
+//! Compares a resubmitted request with the original.
 
 use super::Request;
 use crate::ids::TemplateId;
 use crate::policy::{Matched, Mode};
 use crate::resources::Target;
 
-/// What differs between a request and the earlier one that it asks for again.
+/// The differences between a resubmitted request and the original. Each flag is `true` if that part changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Since {
     pub action: bool,
     pub target: bool,
     pub reason: bool,
-    /// The digests differ: something else would be done.
+    /// Whether the payload digests differ.
     pub payload: bool,
-    /// The policies that came, went, or apply in another version or mode; in the order of the request, gone ones last.
+    /// The policies that were added or removed, or changed version or mode. In the request's order, with removed ones
+    /// last.
     pub policies: Vec<PolicySince>,
 }
 
-/// A policy that applies otherwise than before.
+/// A policy that applies differently to the resubmitted request than to the original.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PolicySince {
     pub policy: TemplateId,
-    /// By its name in the later request, or in the earlier one where it is gone.
+    /// The policy's name in the later request, or in the earlier one if it no longer applies.
     pub name: String,
-    /// Version and mode then; `None` where it did not apply.
+    /// The version and mode in the earlier request. `None` if the policy didn't apply.
     pub was: Option<(u32, Mode)>,
-    /// Version and mode now; `None` where it does not apply.
+    /// The version and mode in the later request. `None` if the policy doesn't apply.
     pub is: Option<(u32, Mode)>,
 }
 
 impl Since {
-    /// Whether anything differs.
     pub fn any(&self) -> bool {
         self.action || self.target || self.reason || self.payload || !self.policies.is_empty()
     }
 }
 
 impl Request {
-    /// What changed since `earlier`.
     pub fn since(&self, earlier: &Self) -> Since {
         let of = |request: &Self, policy: TemplateId| {
             let matched = request.matched.iter().find(|matched| matched.policy.id == policy);

@@ -1,23 +1,23 @@
-//! Newer requests that ask for the same (docs/rules.md, section 7).
+//! Superseding of older requests by newer ones for the same action and target (docs/rules.md, section 7).
 //!
-//! A request supersedes the older pending ones of its organization that have the same [`Request::aim`]:
-//! the same action on the same target (by id, and whether or not it names the hosting cluster). What was asked for
-//! last is what is wanted, so approving an older one is asked about again, and nothing else of it
-//! changes: it can be rejected, cancelled and commented on like any other. What was approved before
-//! a newer one came stays approved, and can be claimed until the newer one runs.
+//! A request supersedes the older pending requests of its organization that have the same [`Request::supersede_key`]:
+//! the same action and target ids, whether or not the target names the hosting cluster. The latest request reflects the
+//! current intent, so approving an older one needs an extra confirmation. The older one can still be rejected,
+//! cancelled and commented on. A request that was approved before a newer one arrived stays approved, and can be
+//! claimed until the newer one runs.
 //!
-//! From then on the older approval is out of date: people gave it before they knew what runs now. A claim is
-//! refused (`newer-released`) until somebody who can claim the request allows it. "Runs" means claimed, and not
-//! failed. An approval given after the newer one was claimed is not out of date, since its reviewer named the
-//! newer one. Requests that no policy gates have no approval that could be, and break-glass waits for nobody.
-//! A rollback is an action of its own, so no release ever stands in its way.
+//! Once the newer request runs (is claimed and hasn't failed), the older approval is outdated, because its approvers
+//! didn't know about the newer one. A claim is then refused (`newer-released`) until someone who can claim the request
+//! allows it. An approval given after the newer request was claimed isn't outdated, because its reviewer acknowledged
+//! the newer one. Requests that need no approval and break-glass requests are never outdated. A rollback is a separate
+//! action, so a release never blocks it.
 //!
-//! Being superseded is a fact of now and not a mark: where the newer one is cancelled, rejected or
-//! expired, the older is superseded by the next newest that stands, or by none.
+//! Being superseded is computed, not stored. If the newer request is cancelled, rejected or expired, the next newest
+//! one supersedes the older request, if there is one.
 //!
-//! Left out are actions of which two on one target ask for different things, since what they act on
-//! is named by their payload, which the rules do not read: a change of policies, manifests, a command,
-//! what is scaled, restarted, rolled back or deleted in a cluster, a token, a break-glass session.
+//! Some actions never supersede, because their payload says what they act on, and the rules don't read payloads: policy
+//! changes, manifests, commands, tokens, break-glass sessions, and scaling, restarting, rolling back or deleting in a
+//! cluster.
 
 use super::{Basis, Outcome, Request, State, StateName};
 use crate::Timestamp;
@@ -27,25 +27,25 @@ use crate::refusal::Refusal;
 use crate::resources::Target;
 
 impl StateName {
-    /// Whether a request in this state still stands for what its requester wants.
+    /// Returns whether a request in this state can supersede older ones.
     pub const fn stands(self) -> bool {
         !matches!(self, Self::Cancelled | Self::Rejected | Self::Expired)
     }
 
-    /// Whether a request in this state has run, or is running.
+    /// Returns whether a request in this state is running or has succeeded.
     pub const fn has_run(self) -> bool {
         matches!(self, Self::Executing | Self::Succeeded)
     }
 }
 
 impl Request {
-    /// The target in the spelling that is compared: without the cluster that hosts its environment.
+    /// Returns the target normalized for comparison, without the cluster that hosts its environment.
     fn canonical_target(&self) -> Target {
         Target { cluster: self.target.cluster.filter(|_| !self.names_host), ..self.target }
     }
 
-    /// What it asks for, to be compared with other requests of its organization: equal texts ask for
-    /// the same. `None` where it cannot be compared.
+    /// Returns a key that is equal for an organization's requests with the same action and target. Returns `None` if
+    /// the action never supersedes.
     pub fn aim(&self) -> Option<String> {
         let id = |id: Option<uuid::Uuid>| id.map_or_else(|| "-".to_owned(), |id| id.simple().to_string());
         let target = self.canonical_target();
@@ -57,7 +57,7 @@ impl Request {
         self.definition.replaces_older.then(|| format!("{} {}", self.action.key(), places.join(" ")))
     }
 
-    /// Whether it supersedes another request of its organization at an instant.
+    /// Returns whether this request supersedes `older`, a request of the same organization, at `now`.
     pub fn supersedes(&self, older: &Self, now: Timestamp) -> bool {
         older.state_at(now) == StateName::Pending
             && self.number > older.number
@@ -65,8 +65,8 @@ impl Request {
             && self.aim().is_some_and(|aim| older.aim() == Some(aim))
     }
 
-    /// Since when a newer request for the same that runs puts its approval out of date: since people approved it.
-    /// `None` where that cannot happen.
+    /// Returns the approval time, after which running a newer request with the same key makes the approval outdated.
+    /// Returns `None` if the approval can't become outdated.
     pub fn current_since(&self) -> Option<Timestamp> {
         match self.state {
             State::Approved { at, basis: Basis::Quorum, .. } if self.definition.replaces_older => Some(at),
@@ -74,17 +74,15 @@ impl Request {
         }
     }
 
-    /// The newer request that puts its approval out of date, unless somebody allowed this one to run after it.
+    /// Returns the number of the newer request that outdates the approval, unless someone allowed this request to run
+    /// anyway.
     pub(super) fn out_of_date_by(&self) -> Option<u64> {
         let State::Approved { despite, .. } = self.state else { return None };
         self.ran_since.map(|(_, newer)| newer).filter(|newer| despite != Some(*newer))
     }
 
-    /// Allows it to run although a newer request for the same has run since its approval. `None` where none stands in
-    /// its way.
-    ///
-    /// # Errors
-    /// As for a claim, only the requester and members with `requests.manage` can.
+    /// Allows the request to run although a newer one with the same key has run since its approval. Returns `None` if
+    /// no newer request blocks it. Only the requester and members with `requests.manage` can allow this.
     pub fn allow_older(mut self, facts: &Facts, by: Actor, now: Timestamp) -> Result<Option<Outcome>, Refusal> {
         if let Some(member) = by.member_id() {
             self.acts_for(member, facts)?;
@@ -97,9 +95,8 @@ impl Request {
         Ok(Some(Outcome::new(self, by, now, Happening::OlderAllowed { newer })))
     }
 
-    /// What becomes of it when `newer` is opened: it is told that it is superseded, and is cancelled
-    /// by the newer one's requester where the organization wants that. `None` where the newer one does
-    /// not supersede it.
+    /// Records that `newer` supersedes this request. If the organization's settings say so, also cancels it in the name
+    /// of the newer request's requester. Returns `None` if `newer` doesn't supersede it.
     pub fn give_way(mut self, newer: &Self, facts: &Facts, now: Timestamp) -> Option<Outcome> {
         if !newer.supersedes(&self, now) {
             return None;

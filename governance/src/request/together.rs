@@ -1,4 +1,4 @@
-//! Which requests may be decided together, with one review for all of them.
+//! Checks which requests can be approved or rejected together in one bulk review.
 
 use super::Request;
 use crate::action::Action;
@@ -6,18 +6,18 @@ use crate::fields::FieldErrors;
 use crate::payload::Digest;
 use std::fmt;
 
-/// The most requests that are decided together: as many as one can read before deciding.
+/// The maximum number of requests in a bulk review, small enough to read them all before deciding.
 pub const TOGETHER_MOST: usize = 50;
 
-/// What a review of a request is about. Requests that share it may be decided together; their targets
-/// and reasons may differ, and are listed before anybody decides.
+/// The action and payload digest that all requests in a bulk review must share. Their targets and reasons can differ,
+/// and are listed for the reviewer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Matter {
     pub action: Action,
     pub digest: Digest,
 }
 
-/// How two matters differ.
+/// The part in which two [`BulkReviewKey`]s differ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Difference {
     Action,
@@ -34,7 +34,7 @@ impl fmt::Display for Difference {
 }
 
 impl Matter {
-    /// How it differs from another; `None` where both may be decided together.
+    /// Returns the part that differs from `other`, or `None` if both requests can be reviewed together.
     pub fn difference(self, other: Self) -> Option<Difference> {
         match self {
             _ if self.action != other.action => Some(Difference::Action),
@@ -43,10 +43,8 @@ impl Matter {
         }
     }
 
-    /// What they have in common; otherwise each one that differs from the first, by its place.
-    ///
-    /// # Errors
-    /// The places of those that differ, and how. Empty where nothing was given.
+    /// Returns the key that all `keys` share. Otherwise fails with the index and mismatch of each key that differs from
+    /// the first, or with an empty list if `keys` is empty.
     pub fn of_all(matters: &[Self]) -> Result<Self, Vec<(usize, Difference)>> {
         let Some(first) = matters.first() else { return Err(Vec::new()) };
         let differ = matters.iter().enumerate().filter_map(|(place, matter)| Some((place, first.difference(*matter)?)));
@@ -61,11 +59,8 @@ impl From<&Request> for Matter {
     }
 }
 
-/// Whether these requests may be decided together: at least one, at most [`TOGETHER_MOST`], with equal
-/// action and payload.
-///
-/// # Errors
-/// Of the field `requests`: how many are allowed, or which differ from the first and how.
+/// Checks that there are 1 to [`MAX_BULK_REVIEW_REQUESTS`] requests, all with the same action and payload. Errors are
+/// reported on the field `requests`.
 pub fn check_together(requests: &[Request]) -> Result<(), FieldErrors> {
     let no = |message: String| Err(FieldErrors::one("requests", message));
     if requests.is_empty() {

@@ -1,49 +1,51 @@
-//! Projects, environments and clusters by what people and pipelines write: slugs, names, other names and ids.
+//! Looks up projects, environments and clusters by slug, name, alias or id.
 
 use super::{Cluster, Directory, Environment, Place, Project};
 use crate::ids::ProjectId;
 use crate::names;
 use std::iter;
 
-/// How many `/` the name of a project can hold, as paths of nested groups do.
+/// The maximum number of `/` in a project name, such as the path of a nested group.
 const SLASHES_MOST: usize = 32;
 
 impl Directory {
-    /// A project by slug, another name or id. A text that names several finds none; [`Self::no_project`] says so.
+    /// Finds a project by slug, alias or id. An ambiguous name finds nothing, which [`Self::project_lookup_error`]
+    /// explains.
     pub fn find_project(&self, text: &str) -> Option<&Project> {
         names::only(&self.projects_named(text))
     }
 
-    /// An environment of a project by name or another name, or by id. A text that names several finds none;
-    /// [`Self::no_environment`] says so.
+    /// Finds a project's environment by name, alias or id. An ambiguous name finds nothing, which
+    /// [`Self::environment_lookup_error`] explains.
     pub fn find_environment(&self, project: Option<ProjectId>, text: &str) -> Option<&Environment> {
         names::only(&self.environments_named(project, text))
     }
 
-    /// An environment by `project/name` or by id. Other names may hold a `/`, too.
+    /// Finds an environment by `project/name` or by id. Aliases can contain a `/`, too.
     pub fn find_environment_path(&self, text: &str) -> Option<&Environment> {
         let by_id = text.trim().parse().ok().and_then(|id| self.environment(id));
         let named = |(project, name): (&Project, &str)| self.find_environment(Some(project.id), name);
         by_id.or_else(|| self.within_projects(text).find_map(named))
     }
 
-    /// A text as `project/name`, once for each project whose name it can begin with.
+    /// Splits `text` into a project and an environment name, at each `/` that follows a known project name.
     fn within_projects<'a>(&'a self, text: &'a str) -> impl Iterator<Item = (&'a Project, &'a str)> {
         let slashes = text.match_indices('/').take(SLASHES_MOST);
         slashes.filter_map(move |(at, _)| Some((self.find_project(&text[..at])?, &text[at + 1..])))
     }
 
-    /// A cluster by slug, another name or id. A text that names several finds none; [`Self::no_cluster`] says so.
+    /// Finds a cluster by slug, alias or id. An ambiguous name finds nothing, which [`Self::cluster_lookup_error`]
+    /// explains.
     pub fn find_cluster(&self, text: &str) -> Option<&Cluster> {
         names::only(&self.clusters_named(text))
     }
 
-    /// Whether a project, an environment or a cluster has this name, among its slug or name and its other names.
+    /// Returns whether `text` matches the resource's slug, name or one of its aliases.
     pub fn is_named(&self, place: Place, text: &str) -> bool {
         self.names(place).any(|name| names::same(name, text))
     }
 
-    /// All names of a project, an environment or a cluster: its slug or name, then its other names.
+    /// Returns the resource's slug or name, followed by its aliases.
     pub fn names(&self, place: Place) -> impl Iterator<Item = &str> {
         let own = match place {
             Place::Organization => None,
@@ -54,14 +56,14 @@ impl Directory {
         own.into_iter().chain(self.other_names(place))
     }
 
-    /// Why a text finds no project, and what to do.
+    /// Returns the error message for a project name that is unknown or ambiguous.
     pub fn no_project(&self, text: &str) -> String {
         let named =
             self.projects_named(text).into_iter().map(|project| (project.slug.as_str(), project.id.to_string()));
         missing(t!(resources.project_not_found, text), t!(resources.projects), text, named.collect())
     }
 
-    /// Why a text finds no environment in a project, and what to do.
+    /// Returns the error message for an environment name that is unknown or ambiguous in a project.
     pub fn no_environment(&self, project: Option<ProjectId>, text: &str) -> String {
         let named = self.environments_named(project, text).into_iter();
         let named = named.map(|environment| (environment.name.as_str(), environment.id.to_string())).collect();
@@ -72,7 +74,7 @@ impl Directory {
         missing(not_found, t!(resources.environments), text, named)
     }
 
-    /// Why a text finds no environment by `project/name`, and what to do.
+    /// Returns the error message for a `project/name` path that is unknown or ambiguous.
     pub fn no_environment_path(&self, text: &str) -> String {
         match self.within_projects(text).next() {
             Some((project, name)) => self.no_environment(Some(project.id), name),
@@ -80,7 +82,7 @@ impl Directory {
         }
     }
 
-    /// Why a text finds no cluster, and what to do.
+    /// Returns the error message for a cluster name that is unknown or ambiguous.
     pub fn no_cluster(&self, text: &str) -> String {
         let named =
             self.clusters_named(text).into_iter().map(|cluster| (cluster.slug.as_str(), cluster.id.to_string()));
@@ -123,7 +125,7 @@ impl Directory {
     }
 }
 
-/// Why a text finds nothing of a kind: no name is the same, or several are. `found` has their names and ids.
+/// Returns `not_found` if nothing matched, and otherwise a message that lists the ambiguous `matches` by name and id.
 fn missing(not_found: String, kind: &str, text: &str, found: Vec<(&str, String)>) -> String {
     if found.is_empty() { not_found } else { names::ambiguous(kind, text, &found) }
 }

@@ -1,11 +1,11 @@
-//! The labels of environments and clusters, and which of them count at a target.
+//! The labels of environments and clusters, and their inheritance.
 
 use super::{Directory, Environment, Place, Target};
 use crate::labels::{Labels, LabelsAt};
 use crate::names;
 
 impl Directory {
-    /// The same in which an environment or a cluster has these labels, and no others.
+    /// Replaces all labels of an environment or a cluster.
     #[must_use]
     pub fn with_labels(mut self, place: Place, labels: Labels) -> Self {
         if labels.is_empty() {
@@ -16,13 +16,13 @@ impl Directory {
         self
     }
 
-    /// An environment's or a cluster's own labels.
+    /// Returns an environment's or a cluster's own labels.
     pub fn labels(&self, place: Place) -> &Labels {
         static NONE: Labels = Labels::new();
         self.0.labels.get(&place).unwrap_or(&NONE)
     }
 
-    /// The labels that an environment has from the cluster that hosts it: those whose keys it doesn't set itself.
+    /// Returns the labels that an environment inherits from its cluster, except for keys that it sets itself.
     pub fn inherited_labels(&self, environment: &Environment) -> Labels {
         let own = self.labels(Place::Environment(environment.id));
         let of_cluster = environment.cluster.map(|id| self.labels(Place::Cluster(id)));
@@ -31,7 +31,7 @@ impl Directory {
         inherited.map(|(key, value)| (key.clone(), value.clone())).collect()
     }
 
-    /// All labels of an environment, those of the cluster that hosts it among them, or of a cluster.
+    /// Returns an environment's or a cluster's labels, including inherited ones.
     pub fn all_labels(&self, place: Place) -> Labels {
         let environment = match place {
             Place::Environment(id) => self.environment(id),
@@ -42,7 +42,7 @@ impl Directory {
         labels
     }
 
-    /// The labels that conditions see at a target: those of its cluster, and before them those of its environment.
+    /// Returns the labels that conditions see for a target. The environment's labels override the cluster's.
     pub fn labels_at(&self, target: &Target) -> LabelsAt<'_> {
         let cluster = self.cluster_of(target).map(Place::Cluster);
         let environment = target.environment.map(Place::Environment);

@@ -1,4 +1,4 @@
-//! Places: where policies are bound and sessions hold.
+//! Places: the resources that policies are bound to and break-glass sessions cover.
 
 use super::{Directory, Target};
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
@@ -6,7 +6,7 @@ use crate::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The one resource that a binding attaches its template to.
+/// The organization, or one of its projects, clusters or environments. A binding attaches a template to one place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(tag = "level", content = "id", rename_all = "lowercase")]
 pub enum Place {
@@ -17,7 +17,7 @@ pub enum Place {
 }
 
 impl Place {
-    /// Every resource of a level: where a template of this scope can be bound.
+    /// Returns every place to which a template of this scope can be bound.
     pub fn all(scope: Scope, directory: &Directory) -> BTreeSet<Self> {
         match scope {
             Scope::Organization => BTreeSet::from([Self::Organization]),
@@ -29,7 +29,6 @@ impl Place {
         }
     }
 
-    /// The level that it stands at.
     pub const fn scope(&self) -> Scope {
         match self {
             Self::Organization => Scope::Organization,
@@ -39,7 +38,7 @@ impl Place {
         }
     }
 
-    /// The places where a target stands, from the widest.
+    /// Returns the places that contain the target, widest first.
     pub fn of(target: &Target, directory: &Directory) -> impl Iterator<Item = Self> + use<> {
         let project = target.project.map(Self::Project);
         let cluster = directory.cluster_of(target).map(Self::Cluster);
@@ -47,12 +46,12 @@ impl Place {
         [Some(Self::Organization), project, cluster, environment].into_iter().flatten()
     }
 
-    /// Whether a target stands at this place.
+    /// Returns whether this place contains the target.
     pub fn holds(&self, target: &Target, directory: &Directory) -> bool {
         Self::of(target, directory).any(|place| place == *self)
     }
 
-    /// The resource as a target.
+    /// Converts the place to a target.
     pub fn target(&self, directory: &Directory) -> Target {
         match *self {
             Self::Organization => Target::ORGANIZATION,
@@ -66,12 +65,13 @@ impl Place {
         }
     }
 
-    /// The place in words: "api / production", "eu-1", "the organization".
+    /// Returns the display name, such as "api / production", "eu-1" or "the organization".
     pub fn name(&self, directory: &Directory) -> String {
         directory.name(&self.target(directory))
     }
 
-    /// The place in words that name its kind: "environment api / production", "cluster eu-1", "the organization".
+    /// Returns the display name with its kind, such as "environment api / production", "cluster eu-1" or "the
+    /// organization".
     pub fn in_words(&self, directory: &Directory) -> String {
         self.scope().named(&self.name(directory))
     }

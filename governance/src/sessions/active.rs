@@ -1,4 +1,4 @@
-//! Which sessions are active, and what they cover.
+//! Finds active break-glass sessions and checks what they cover.
 
 use super::Session;
 use crate::Timestamp;
@@ -8,7 +8,7 @@ use crate::ids::{BreakGlassSessionId, MemberId};
 use crate::people::{Permission, Roster};
 use crate::resources::{Directory, Target};
 
-/// The sessions of an organization whose end is not written down yet.
+/// An organization's break-glass sessions whose end isn't recorded yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sessions {
     sessions: Vec<Session>,
@@ -16,46 +16,44 @@ pub struct Sessions {
 }
 
 impl Sessions {
-    /// These sessions; `seen` is the latest time that any event of the organization bears since the newest
-    /// of them started.
+    /// `latest_event_at` is the latest timestamp of any of the organization's events since the newest session started.
     pub fn new(sessions: impl IntoIterator<Item = Session>, seen: Option<Timestamp>) -> Self {
         Self { sessions: sessions.into_iter().collect(), seen }
     }
 
-    /// The instant by which sessions are judged: what the clock shows, but never earlier than what was
-    /// written down since.
+    /// Returns the time to evaluate sessions at: `now`, but never earlier than the latest recorded event.
     ///
-    /// So a clock that jumps back does not revive a session once anything was written down after its
-    /// end; one that jumps back before the end makes it last longer by as much as it jumped, at most. A
-    /// clock that was ahead ends sessions early: in doubt, approvals are needed.
+    /// So a clock that jumps back can't revive a session once any event was recorded after its end. A jump back before
+    /// the end extends the session by at most the size of the jump. A clock that was ahead ends sessions early, which
+    /// fails safe: approvals are required.
     pub fn instant(&self, now: Timestamp) -> Timestamp {
         self.seen.map_or(now, |seen| seen.max(now))
     }
 
-    /// Those that are active now.
+    /// Returns the sessions that are active now.
     pub fn active(&self, now: Timestamp) -> impl Iterator<Item = &Session> {
         let at = self.instant(now);
         self.sessions.iter().filter(move |session| session.active(at))
     }
 
-    /// Those that are over, though nobody has written that down yet.
+    /// Returns the sessions that have ended, although their end isn't recorded yet.
     pub fn over(&self, now: Timestamp) -> impl Iterator<Item = &Session> {
         let at = self.instant(now);
         self.sessions.iter().filter(move |session| session.over(at))
     }
 
-    /// The active session of a member.
+    /// Returns the member's active session.
     pub fn of(&self, holder: MemberId, now: Timestamp) -> Option<&Session> {
         self.active(now).find(|session| session.holder == holder)
     }
 
-    /// A session by its id, if it is in force: active, and its holder may still break the glass.
-    /// Permissions are read live here as everywhere.
+    /// Returns the session if it's active and its holder still has permission to start break-glass. As everywhere, the
+    /// current permissions count.
     pub fn in_force(&self, id: BreakGlassSessionId, roster: &Roster, now: Timestamp) -> Option<&Session> {
         self.active(now).find(|session| session.id == id && may_hold(session, roster))
     }
 
-    /// The session that covers an action of this actor at all these targets, if one does.
+    /// Returns the session that covers this actor's action at all of these targets.
     pub fn covering(
         &self,
         by: &Actor,
@@ -76,8 +74,8 @@ impl Sessions {
     }
 }
 
-/// Whether the holder of a session may hold it still: an active member who may start one. Who may not
-/// bypasses nothing with it, and the change that made it so ends it ([`Session::lose_holder`]).
+/// Returns whether the holder is still an active member who can start break-glass. If not, the session bypasses
+/// nothing, and the change that caused this ends it ([`Session::lose_holder`]).
 pub fn may_hold(session: &Session, roster: &Roster) -> bool {
     roster.may(session.holder, Permission::BreakGlassInitiate)
 }

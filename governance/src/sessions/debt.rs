@@ -1,41 +1,38 @@
-//! The review that every ended session owes.
+//! The review that every ended break-glass session requires.
 
 use super::{Limits, Session};
 use crate::Timestamp;
 use crate::ids::{BreakGlassSessionId, MemberId};
 use chrono::TimeDelta;
 
-/// A session that is over and was not reviewed.
+/// The outstanding review of an ended break-glass session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Owed {
-    /// The session of which the review is owed.
     pub session: BreakGlassSessionId,
-    /// Whose session it was: the one member who may not review it.
+    /// The session's holder, who can't review it.
     pub holder: MemberId,
-    /// When it ended; from then on the time for the review runs.
+    /// The session's end, which starts the review period.
     pub ended_at: Timestamp,
-    /// Until when the review is due.
+    /// The review's deadline.
     pub due: Timestamp,
 }
 
 impl Owed {
-    /// How long before a review is due its reminder is sent at the earliest.
+    /// The maximum time before a review's deadline at which its reminder is sent.
     pub const EARLIEST_REMINDER: TimeDelta = TimeDelta::days(1);
 
-    /// What a session owes at an instant, if it is over. Once its end is written down, the review is due when
-    /// that says; until then the limits of now tell.
+    /// Returns the review that the session requires, if it has ended by `at`. The deadline comes from the recorded end,
+    /// or from the current limits if the end isn't recorded yet.
     pub fn by(session: &Session, limits: &Limits, at: Timestamp) -> Option<Self> {
         let due = session.end.as_ref().map_or(session.ends_at + limits.review_due, |end| end.review_due);
         let ended_at = session.until();
         session.over(at).then_some(Self { session: session.id, holder: session.holder, ended_at, due })
     }
 
-    /// Whether the time for the review has passed.
     pub fn overdue(&self, at: Timestamp) -> bool {
         self.due <= at
     }
 
-    /// How it stands.
     pub fn standing(&self, at: Timestamp) -> Standing {
         let soon = self.due - ((self.due - self.ended_at) / 4).min(Self::EARLIEST_REMINDER);
         if self.overdue(at) {
@@ -48,11 +45,11 @@ impl Owed {
     }
 }
 
-/// How urgent a review is.
+/// The urgency of an outstanding session review.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Standing {
     Owed,
-    /// In the last quarter of its time, or its last day: those who may review are reminded.
+    /// In the last quarter of the review period, but at most a day before the deadline. Reviewers get a reminder.
     DueSoon,
     Overdue,
 }

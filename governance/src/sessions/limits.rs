@@ -1,4 +1,4 @@
-//! Within which limits sessions are started (docs/rules.md, section 9).
+//! The limits on starting break-glass sessions (docs/rules.md, section 9).
 
 use super::Owed;
 use crate::Timestamp;
@@ -9,20 +9,20 @@ use chrono::{Datelike, TimeDelta};
 /// An organization's settings for break-glass.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The shortest session (default 30 minutes).
+    /// The minimum session length (default 30 minutes).
     pub shortest: TimeDelta,
-    /// The longest session (default 4 hours).
+    /// The maximum session length (default 4 hours).
     pub longest: TimeDelta,
-    /// How long a member waits after a session for the next one (default none).
+    /// The minimum time between a member's sessions (default zero).
     pub pause: TimeDelta,
-    /// How many sessions a member starts in a calendar month before owners are told (default 3).
+    /// The number of sessions that a member can start per calendar month before owners are notified (default 3).
     pub a_month: u32,
-    /// How long after its end a session may go unreviewed (default 7 days). A session keeps what
-    /// holds when it ends.
+    /// The time allowed for reviewing a session after it ends (default 7 days). A session keeps the value in effect
+    /// when it ended.
     pub review_due: TimeDelta,
-    /// Whether an overdue review blocks that member's next session (default not).
+    /// Whether an overdue review blocks the holder's next session (default `false`).
     pub review_blocks: bool,
-    /// Whether a member confirms the start of a session with a passkey or a code (default not).
+    /// Whether a member must confirm the start of a session with a passkey or a code (default `false`).
     pub require_step_up: bool,
 }
 
@@ -40,25 +40,25 @@ impl Default for Limits {
     }
 }
 
-/// What a member's earlier sessions say about the next one.
+/// The facts about a member's earlier sessions that decide whether they can start another.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Past {
-    /// When the last one ended.
+    /// The end of the last session.
     pub last_end: Option<Timestamp>,
-    /// How many were started since [`Limits::month_of`].
+    /// The number of sessions started since [`Limits::start_of_month`].
     pub this_month: u32,
-    /// Those that are over and not reviewed.
+    /// The ended sessions that haven't been reviewed.
     pub owed: Vec<Owed>,
 }
 
 impl Limits {
-    /// The start of the calendar month of an instant, in the organization's zone.
+    /// Returns the start of the calendar month that contains `at`, in the organization's time zone.
     pub fn month_of(at: Timestamp, zone: Tz) -> Timestamp {
         let today = at.with_timezone(&zone).date_naive();
         start_of_day(today.with_day(1).unwrap_or(today), zone)
     }
 
-    /// Whether owners are told that a member starts one more session this month.
+    /// Returns whether owners are notified if the member starts another session this month.
     pub fn frequent(&self, past: &Past) -> bool {
         past.this_month >= self.a_month
     }

@@ -1,5 +1,5 @@
-//! Break-glass sessions as facts: what each covers, which are active, and which owe a review. How they start and end is
-//! decided in [`crate::break_glass`].
+//! The state of break-glass sessions: what each covers, which are active, and which need a review.
+//! [`crate::break_glass`] starts and ends them.
 
 mod active;
 mod debt;
@@ -17,27 +17,27 @@ use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// What a session lets its holder bypass. Each set but `tokens` holds at least one thing; an empty
-/// one would cover nothing, never everything.
+/// The actions and places for which a session's holder can bypass approvals. `actions` and `scope` each hold at least
+/// one entry. An empty set would cover nothing, never everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grant {
-    /// The actions whose gate it opens; never `break_glass.initiate`.
+    /// The actions that bypass approval. Never includes `break_glass.initiate`.
     pub actions: BTreeSet<Action>,
-    /// The places where it holds; the organization is a place like any other.
+    /// The places that the session covers, which can include the organization.
     pub scope: BTreeSet<Place>,
-    /// The holder's tokens whose requests it covers too.
+    /// The holder's API tokens whose requests the session also covers.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub tokens: BTreeSet<TokenId>,
 }
 
 impl Grant {
-    /// Whether it covers an action at every one of these targets.
+    /// Returns whether the grant covers the action at all of these targets.
     pub fn covers(&self, action: Action, targets: &[Target], directory: &Directory) -> bool {
         let holds = |target: &Target| Place::of(target, directory).any(|place| self.scope.contains(&place));
         self.actions.contains(&action) && !targets.is_empty() && targets.iter().all(holds)
     }
 
-    /// The scope in words: "api / production, eu-1".
+    /// Lists the covered places, such as "api / production, eu-1".
     pub fn scope_says(&self, directory: &Directory) -> String {
         self.scope.iter().map(|place| place.name(directory)).collect::<Vec<_>>().join(", ")
     }
@@ -48,51 +48,51 @@ impl Grant {
 pub struct Session {
     pub id: BreakGlassSessionId,
     pub holder: MemberId,
-    /// The request for this session.
+    /// The request that started this session.
     pub request: RequestId,
     pub grant: Grant,
-    /// Why you need it. Shown with every event of the session.
+    /// The holder's reason, shown with every event of the session.
     pub reason: String,
     pub started_at: Timestamp,
-    /// When it ends by itself. At this instant nothing is bypassed any more.
+    /// The scheduled end. From this instant on, nothing is bypassed.
     pub ends_at: Timestamp,
-    /// Its end, once that is written down.
+    /// The actual end, once it's recorded.
     pub end: Option<End>,
 }
 
-/// How a session ended.
+/// The recorded end of a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct End {
-    /// The instant from which on it bypasses nothing.
+    /// The instant from which the session bypasses nothing.
     pub at: Timestamp,
-    /// Who revoked it or made its holder unfit to hold it, and why; `None` where its time came.
+    /// The member who revoked the session or made its holder ineligible, and the reason. `None` if the session expired.
     pub revoked: Option<(MemberId, String)>,
-    /// Until when its review is due, by the limits that held when it ended.
+    /// The review's deadline, based on the limits in effect when the session ended.
     pub review_due: Timestamp,
 }
 
 impl Session {
-    /// The instant at which it ended or will end.
+    /// Returns the recorded end, or else the scheduled end.
     pub fn until(&self) -> Timestamp {
         self.end.as_ref().map_or(self.ends_at, |end| end.at)
     }
 
-    /// Whether it is active at an instant of [`Sessions::instant`].
+    /// Returns whether the session is active at `at`, which comes from [`Sessions::effective_now`].
     pub fn active(&self, at: Timestamp) -> bool {
         self.started_at <= at && !self.over(at)
     }
 
-    /// Whether it is over at an instant of [`Sessions::instant`].
+    /// Returns whether the session has ended at `at`, which comes from [`Sessions::effective_now`].
     pub fn over(&self, at: Timestamp) -> bool {
         self.end.is_some() || at >= self.ends_at
     }
 
-    /// How long it was active or will have been.
+    /// Returns the session's actual duration, or its scheduled duration if no end is recorded.
     pub fn length(&self) -> TimeDelta {
         self.until() - self.started_at
     }
 
-    /// What its events are about; the holder's name stands in it.
+    /// Returns the subject of a session's events, which includes the holder's name.
     pub fn subject(holder: &str) -> String {
         format!("break-glass session of {holder}")
     }

@@ -1,13 +1,13 @@
-//! What stands beside a hidden character, and whether that needs it.
+//! Decides from its neighbours whether a hidden character is legitimate.
 
 use super::is_hidden;
 
-/// How long a word is, in letters, that a soft hyphen may divide.
+/// The minimum length of a word that a soft hyphen can divide.
 const DIVIDED_LEAST: usize = 6;
-/// How far a word is looked at from a soft hyphen, in characters.
+/// The maximum number of characters examined on each side of a soft hyphen.
 const WORD_MOST: usize = 16;
 
-/// A place within a line.
+/// The text on both sides of a hidden character, within its line.
 pub(super) struct Near<'a> {
     before: &'a str,
     after: &'a str,
@@ -16,7 +16,7 @@ pub(super) struct Near<'a> {
 }
 
 impl<'a> Near<'a> {
-    /// Beside the character that stands there.
+    /// Splits `line` around the character `c` at byte offset `at`.
     pub(super) fn new(line: &'a str, at: usize, c: char) -> Self {
         let (before, after) = (&line[..at], &line[at + c.len_utf8()..]);
         Self { before, after, one: before.chars().next_back(), other: after.chars().next() }
@@ -30,12 +30,12 @@ impl<'a> Near<'a> {
         self.one.is_some_and(&is) && self.other.is_some_and(&is)
     }
 
-    /// Whether it stands between letters or digits as identifiers have them.
+    /// Returns whether both neighbours are ASCII letters, digits or underscores.
     pub(super) fn within_word(&self) -> bool {
         self.both(|c| c.is_ascii_alphanumeric() || c == '_')
     }
 
-    /// Whether the script or the emoji around it needs this character.
+    /// Returns whether the surrounding script or emoji needs the character `c`.
     pub(super) fn needs(&self, c: char) -> bool {
         let one = |is: fn(char) -> bool| self.one.is_some_and(is);
         match c {
@@ -54,7 +54,7 @@ impl<'a> Near<'a> {
         }
     }
 
-    /// Whether a soft hyphen stands where text may break a long word, and not in an identifier.
+    /// Returns whether a soft hyphen divides a long word, and isn't inside an identifier.
     fn divides_word(&self) -> bool {
         let in_word = |c: &char| c.is_alphabetic() || *c == '\u{ad}';
         let letters = |part: &mut dyn Iterator<Item = char>| {
@@ -70,8 +70,8 @@ impl<'a> Near<'a> {
         one.0 + other.0 >= DIVIDED_LEAST && !one.1 && !other.1
     }
 
-    /// How long the rest of a flag is, in bytes, whose first tag stands here: a black flag, the code of a country's part
-    /// in tags, and the tag that ends it.
+    /// If this is the first tag of a flag emoji, returns the length in bytes of all its tags. Such a flag is a black
+    /// flag, a subdivision code in tag characters, and a cancel tag.
     pub(super) fn flag(&self) -> Option<usize> {
         let tag = |c: &char| matches!(c, '\u{e0030}'..='\u{e0039}' | '\u{e0061}'..='\u{e007a}');
         let count = self.after.chars().take(6).take_while(tag).count();
@@ -80,7 +80,7 @@ impl<'a> Near<'a> {
     }
 }
 
-/// Whether a letter is written from right to left; `None` for what has no direction of its own.
+/// Returns whether a letter is written from right to left, or `None` if the character isn't a letter.
 pub(super) fn from_right(c: char) -> Option<bool> {
     let right = matches!(
         c,
@@ -90,7 +90,7 @@ pub(super) fn from_right(c: char) -> Option<bool> {
     c.is_alphabetic().then_some(right)
 }
 
-/// Scripts whose letters change their shape beside each other, which joiners decide.
+/// Returns whether the character belongs to a script in which joiners control the shape of letters.
 fn joins(c: char) -> bool {
     matches!(
         c,
@@ -100,8 +100,8 @@ fn joins(c: char) -> bool {
     ) && !is_hidden(c)
 }
 
-/// Scripts that are written without spaces between words: Thai, Lao, Tibetan, Burmese, Khmer, their neighbours,
-/// Japanese and Chinese.
+/// Returns whether the character belongs to a script without spaces between words: Thai, Lao, Tibetan, Burmese, Khmer,
+/// related scripts, Japanese or Chinese.
 fn has_no_spaces(c: char) -> bool {
     matches!(
         c,
@@ -114,18 +114,18 @@ fn is_ideograph(c: char) -> bool {
     matches!(c, '\u{3005}'..='\u{3007}' | '\u{3400}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{3ffff}')
 }
 
-/// Whether a character is a symbol that emoji are made of.
+/// Returns whether the character is a symbol that emoji are made of.
 fn is_pictograph(c: char) -> bool {
     matches!(c, '\u{2190}'..='\u{21ff}' | '\u{2300}'..='\u{23ff}' | '\u{25a0}'..='\u{27bf}' | '\u{2900}'..='\u{297f}'
         | '\u{2b00}'..='\u{2bff}' | '\u{1f000}'..='\u{1faff}')
 }
 
-/// The same, with a selector, a keycap or the end of a flag behind it.
+/// Returns whether the character can end an emoji: a pictograph, a selector, a keycap or a flag's cancel tag.
 fn ends_pictograph(c: char) -> bool {
     is_pictograph(c) || matches!(c, '\u{fe0f}' | '\u{20e3}' | '\u{e007f}')
 }
 
-/// Whether a selector may choose among the shapes of a character; letters of alphabets have one.
+/// Returns whether a variation selector can follow the character. Alphabetic letters have no variants.
 fn has_variants(c: char) -> bool {
     matches!(c, '©' | '®')
         || (c >= '\u{900}' && !matches!(c, '\u{1e00}'..='\u{1fff}') && !c.is_whitespace() && !is_hidden(c))

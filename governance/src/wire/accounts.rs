@@ -1,10 +1,10 @@
-//! Set-up, invitations and memberships as the doors show and take them.
+//! API types for the initial setup, invitations and memberships.
 
 use crate::Timestamp;
 use crate::ids::{MemberId, OrganizationId};
 use serde::{Deserialize, Serialize};
 
-/// What the first set-up asks for.
+/// The input for the initial setup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct SetupBody {
@@ -14,7 +14,7 @@ pub struct SetupBody {
     pub name: String,
     pub email: String,
     pub password: String,
-    /// The organization's zone (IANA name); UTC when absent.
+    /// The organization's time zone, as an IANA name. Defaults to UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timezone: Option<String>,
 }
@@ -34,7 +34,7 @@ pub struct InvitationShown {
     pub needs_provider: bool,
 }
 
-/// A one-time link with which a member chooses a new password. It's shown only once.
+/// A one-time link with which a member chooses a new password. The link is shown only once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -59,6 +59,6 @@ pub struct OrganizationRef {
 pub struct Membership {
     pub organization: OrganizationRef,
     pub member: MemberId,
-    /// The member's name there.
+    /// The member's name in this organization.
     pub name: String,
 }

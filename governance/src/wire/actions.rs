@@ -1,26 +1,26 @@
-//! Actions as the doors show them.
+//! API types for actions.
 
 use crate::action::{Action, ActionType, Actions, Definition, Risk};
 use crate::resources::Scope;
 use serde::{Deserialize, Serialize};
 
-/// A protected action. What is written to define one is [`crate::action::ActionBody`].
+/// A protected action. [`crate::action::ActionBody`] is the body that defines a custom one.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ActionView {
     pub key: Action,
     pub name: String,
-    /// What it does, to precede the name of the target: `Deploy`, `Run command on`.
+    /// The phrase that precedes the target's name in a headline: `Deploy`, `Run command on`.
     pub verb: String,
     pub description: String,
     pub risk: Risk,
-    /// The kinds of target that it can have.
+    /// The kinds of target that the action accepts.
     pub targets: Vec<Scope>,
-    /// Under which type lists file it.
+    /// The type under which lists group the action.
     #[serde(rename = "type")]
     pub kind: ActionType,
-    /// Whether a freeze of the environment blocks it.
+    /// Whether a freeze of the environment blocks the action.
     pub blocked_by_freeze: bool,
     /// Whether a newer request for the same target replaces an older one.
     pub replaces_older: bool,
@@ -32,14 +32,14 @@ pub struct ActionView {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub warnings: Vec<String>,
-    /// Whether every organization has it, as it is.
+    /// Whether the action is built in, and so the same in every organization.
     pub built_in: bool,
-    /// No new request can name it.
+    /// Whether the action is archived. New requests can't use an archived action.
     pub archived: bool,
 }
 
 impl ActionView {
-    /// An action; `None` where the organization doesn't have it.
+    /// Returns `None` if the organization doesn't have this action.
     pub fn of(action: Action, actions: &Actions) -> Option<Self> {
         let Definition { name, verb, description, risk, targets, kind, blocked_by_freeze, replaces_older, .. } =
             actions.definition(action)?;
@@ -63,8 +63,8 @@ impl ActionView {
         })
     }
 
-    /// All actions of an organization: the built-in ones in their usual order, then its own by key, archived ones among
-    /// them.
+    /// Returns all of an organization's actions: built-in ones in their usual order, then custom ones by key, including
+    /// archived ones.
     pub fn all(actions: &Actions) -> Vec<Self> {
         actions.with_archived().filter_map(|definition| Self::of(definition.action, actions)).collect()
     }

@@ -1,17 +1,17 @@
-//! What the doors show of the audit log's hash chain.
+//! API types for verifying the audit log's hash chain.
 
 use crate::Timestamp;
 use crate::audit::{Checkpoint, Fault, PublicKey};
 use serde::{Deserialize, Serialize};
 
-/// The key with which checkpoints are verified.
+/// The public key that verifies checkpoints.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct AuditKeyView {
-    /// The first 16 hexadecimal digits of the SHA-256 of its 32 bytes.
+    /// The first 16 hexadecimal digits of the SHA-256 of the key's 32 bytes.
     pub id: String,
-    /// PEM, as `countersign audit verify` and `openssl` read it.
+    /// The key in PEM format, for `countersign audit verify` and `openssl`.
     pub public_key: String,
 }
 
@@ -30,7 +30,7 @@ pub enum VerificationStatus {
     Unverified,
     /// Everything that was verified is intact.
     Intact,
-    /// Something was changed.
+    /// The log was altered.
     Broken,
 }
 
@@ -42,16 +42,16 @@ pub struct VerificationView {
     pub status: VerificationStatus,
     /// The number of events.
     pub count: u64,
-    /// New events are verified up to this one.
+    /// The sequence number up to which new events are verified.
     pub verified: u64,
-    /// When new events were last verified.
+    /// The time when new events were last verified.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub checked_at: Option<Timestamp>,
-    /// The whole log is also verified again and again, from the first event on. The current round has verified it up to
-    /// this event. 0 if a new round starts.
+    /// The sequence number that the current sweep has reached, or 0 at the start of a sweep. Sweeps repeatedly verify
+    /// the whole log from the first event.
     pub swept: u64,
-    /// When the last round was complete.
+    /// The time when the last sweep finished.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub swept_at: Option<Timestamp>,
@@ -61,23 +61,23 @@ pub struct VerificationView {
     /// The id of the signing key. Absent if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// Why nothing is signed now. The log is still verified.
+    /// The reason why checkpoints aren't being signed. The log is still verified.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unsigned: Option<String>,
-    /// The first fault.
+    /// The first fault found in the log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fault: Option<Fault>,
-    /// When it was found.
+    /// The time when the fault was found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub found_at: Option<Timestamp>,
-    /// What to do about it.
+    /// Advice on how to handle the fault.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advice: Option<String>,
 }
 
 impl VerificationView {
-    /// What the last look at a log without a fault covered, in a sentence.
+    /// Describes in one sentence how much of an intact log the last verification covered.
     pub fn says(&self) -> String {
         let Self { verified, swept, swept_at, checked_at, .. } = self;
         match checked_at {

@@ -1,4 +1,4 @@
-//! Two versions of a policy beside each other, as the doors show them.
+//! API types for comparing two versions of a policy.
 
 use super::Ref;
 use super::requests::TargetView;
@@ -11,8 +11,8 @@ use crate::policy::words::FieldChange;
 use crate::resources::Target;
 use serde::{Deserialize, Serialize};
 
-/// How two versions of a policy differ, and whether the new one is weaker or stronger. Based on current members,
-/// resources and bindings.
+/// The differences between two versions of a policy, and whether the new one is weaker or stronger. Based on current
+/// members, resources and bindings.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ComparisonView {
@@ -21,7 +21,8 @@ pub struct ComparisonView {
     /// The new version. Absent for a draft.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<u32>,
-    /// `undecided` if no weaker case was found, but there are too many people and teams to rule it out.
+    /// Whether the new version is weaker or stronger. `undecided` if no weaker case was found, but there are too many
+    /// people and teams to rule one out.
     pub change: Change,
     /// The meaning of `change`, in one sentence.
     pub says: String,
@@ -33,7 +34,7 @@ pub struct ComparisonView {
     pub stronger: Option<ExampleView>,
     /// The fields that differ.
     pub fields: Vec<FieldChange>,
-    /// For a draft, problems that it would have.
+    /// The problems that a draft would have if it were saved.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub findings: Vec<PolicyFinding>,
@@ -50,14 +51,13 @@ pub struct ExampleView {
     /// Absent if only a new member could be the requester.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requester: Option<Ref>,
-    /// The members who approved it.
+    /// The members who approve the request in this example.
     pub approvals: Vec<Ref>,
     /// The example in one sentence.
     pub says: String,
 }
 
 impl ComparisonView {
-    /// Of these versions.
     pub fn new(from: u32, to: Option<u32>, comparison: Comparison, fields: Vec<FieldChange>, facts: &Facts) -> Self {
         let change = comparison.change();
         let view = |example| ExampleView::new(example, facts);
@@ -77,7 +77,7 @@ impl ComparisonView {
 impl ExampleView {
     fn new(example: Example, facts: &Facts) -> Self {
         let name = |id: MemberId| Ref::new(id.0, facts.roster.member_name(id));
-        // A template that is bound nowhere is compared at resources that are not there yet, too.
+        // An unbound template is also compared at hypothetical resources, which aren't in the directory.
         let (directory, target) = (&facts.directory, example.target);
         let known = Target {
             project: target.project.filter(|id| directory.project(*id).is_some()),

@@ -1,4 +1,4 @@
-//! Delegations as the doors show and take them.
+//! API types for delegations.
 
 use crate::ids::{DelegationId, MemberId};
 use crate::people::{Delegation, Requesters, Roster};
@@ -14,17 +14,17 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DelegationBody {
-    /// Who approves for you: a member, by id, email address or name.
+    /// The member who approves for you, by id, email address or name.
     pub delegate: String,
     /// The first day, in the organization's time zone, such as `2026-06-08`.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
     #[serde(deserialize_with = "crate::time::deserialize_day")]
     pub first_day: NaiveDate,
-    /// The last day. At most 90 days in all.
+    /// The last day. A delegation can last at most 90 days.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
     #[serde(deserialize_with = "crate::time::deserialize_day")]
     pub last_day: NaiveDate,
-    /// Shown to the delegate.
+    /// A note for the delegate.
     #[serde(default)]
     pub note: String,
 }
@@ -35,9 +35,9 @@ pub struct DelegationBody {
 #[serde(rename_all = "camelCase")]
 pub struct DelegationView {
     pub id: DelegationId,
-    /// Who is away.
+    /// The member who is away.
     pub delegator: Ref,
-    /// Who can approve for them.
+    /// The member who can approve for the delegator.
     pub delegate: Ref,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
     pub first_day: NaiveDate,
@@ -45,12 +45,12 @@ pub struct DelegationView {
     pub last_day: NaiveDate,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub note: String,
-    /// Whether it has begun.
+    /// Whether the delegation has begun.
     pub active: bool,
 }
 
 impl DelegationView {
-    /// A delegation by the names of now. Those in force are known to the roster.
+    /// Builds the view with current member names. A delegation is active if the roster contains it.
     pub fn of(delegation: &Delegation, roster: &Roster) -> Self {
         let named = |id: MemberId| Ref::new(id.0, roster.member_name(id));
         Self {
@@ -64,7 +64,7 @@ impl DelegationView {
         }
     }
 
-    /// Its days: "8 June 2026 to 12 June 2026", or the only one.
+    /// Formats the date range, such as "8 June 2026 to 12 June 2026", or the single day.
     pub fn days(&self) -> String {
         let (first, last) = (day_in_words(self.first_day), day_in_words(self.last_day));
         if first == last { first } else { t!(people.delegation_days, first, last) }
@@ -76,16 +76,16 @@ impl DelegationView {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Absence {
     pub member: Ref,
-    /// Their last day away.
+    /// The last day of the absence.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
     pub until: NaiveDate,
-    /// Who can approve for them, if the policy accepts delegates.
+    /// The member who can approve instead, if the policy accepts delegates.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub delegate: Option<Ref>,
 }
 
 impl Absence {
-    /// Of those who can approve for a policy on a request by `requester` and haven't yet, the ones who are away.
+    /// Returns the absences of the policy's eligible approvers who haven't reviewed `requester`'s request yet.
     pub fn among(policy: &Policy, requester: impl Into<Requesters>, reviews: &[Review], roster: &Roster) -> Vec<Self> {
         let requester = requester.into();
         let counts = |approval: Approval| approval.eligibility(policy, requester, roster).holds();
@@ -102,7 +102,7 @@ impl Absence {
         away.map(absence).collect()
     }
 
-    /// "Ana is away until 12 June 2026. Bo can approve for Ana."
+    /// Describes the absence, such as "Ana is away until 12 June 2026. Bo can approve for Ana."
     pub fn says(&self) -> String {
         let name = &self.member.name;
         let away = t!(people.away, name, day = day_in_words(self.until));

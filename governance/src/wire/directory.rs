@@ -1,4 +1,4 @@
-//! Members, teams, org roles, resources, tokens and the organization as the doors show and take them.
+//! API types for members, teams, org roles, resources, API tokens and the organization.
 
 use super::Ref;
 use crate::Timestamp;
@@ -23,7 +23,7 @@ pub struct MemberView {
     pub org_roles: Vec<Ref>,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub joined_at: Timestamp,
-    /// Another member who is the same person, and counts in this one's place. Absent for nearly everyone.
+    /// Another member who is the same person, and counts instead of this one. Usually absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub duplicate_of: Option<Ref>,
 }
@@ -37,10 +37,10 @@ pub struct MemberBody {
     pub name: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub active: Option<bool>,
-    /// The complete list, by id or name.
+    /// The complete list of teams, by id or name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub teams: Option<Vec<String>>,
-    /// The complete list, by id or name.
+    /// The complete list of org roles, by id or name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub org_roles: Option<Vec<String>>,
 }
@@ -161,7 +161,7 @@ pub struct EnvironmentView {
     pub id: Uuid,
     pub project: Ref,
     pub name: String,
-    /// The cluster that hosts it.
+    /// The cluster that hosts the environment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<Ref>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -169,15 +169,15 @@ pub struct EnvironmentView {
     /// Other names that pipelines and other tools use.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub aliases: Vec<String>,
-    /// Its own labels.
+    /// The environment's own labels.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
-    /// The labels that it has from its cluster.
+    /// The labels inherited from the cluster.
     #[serde(default, rename = "inheritedLabels", skip_serializing_if = "BTreeMap::is_empty")]
     pub inherited_labels: BTreeMap<String, String>,
 }
 
-/// Reads `null` as an empty name, to tell it from a field that is left out.
+/// Deserializes `null` as an empty name, to distinguish it from an absent field.
 fn null_as_empty<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
     Option::deserialize(deserializer).map(|name| Some(name.unwrap_or_default()))
 }
@@ -189,14 +189,14 @@ fn null_as_empty<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Op
 pub struct EnvironmentBody {
     pub project: String,
     pub name: String,
-    /// The cluster that hosts it, or `null` for none. Leaving it out also means none, but is refused if that would take the
-    /// environment out of a policy.
+    /// The cluster that hosts the environment, or `null` for none. Leaving it out also means none, but is refused if a
+    /// policy would then no longer apply to the environment.
     #[serde(deserialize_with = "null_as_empty", skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
     /// Other names that pipelines can use, such as `review/login`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub aliases: Option<Vec<String>>,
-    /// All its labels, such as `{"tier": "critical"}`; absent leaves them as they are.
+    /// All of the environment's labels, such as `{"tier": "critical"}`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub labels: Option<BTreeMap<String, String>>,
 }
@@ -214,7 +214,7 @@ pub struct ClusterView {
     /// Other names that pipelines and other tools use.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub aliases: Vec<String>,
-    /// Its labels, which the environments that it hosts have, too.
+    /// The cluster's labels. The environments that it hosts inherit them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
 }
@@ -226,19 +226,20 @@ pub struct ClusterView {
 pub struct ClusterBody {
     pub slug: String,
     pub name: String,
-    /// The environment that it counts as, or `null` for none. Leaving it out also means none, but is refused if that would take
-    /// the cluster out of a policy.
+    /// The environment name that policy conditions use, or `null` for none. Leaving it out also means none, but is
+    /// refused if a policy would then no longer apply to the cluster.
     #[serde(deserialize_with = "null_as_empty", skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
     /// Other names that pipelines can use, such as `me@prod.eu-west-1.eksctl.io`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub aliases: Option<Vec<String>>,
-    /// All its labels, such as `{"tier": "critical"}`; absent leaves them as they are.
+    /// All of the cluster's labels, such as `{"tier": "critical"}`. Leave out to keep them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub labels: Option<BTreeMap<String, String>>,
 }
 
-/// What an API token can do. It has at most its owner's permissions, and can't review requests.
+/// A set of operations that an API token can perform. A token has at most its owner's permissions, and can't review
+/// requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub enum TokenScope {
@@ -260,13 +261,12 @@ pub enum TokenScope {
     /// Read the audit log.
     #[serde(rename = "audit.read")]
     AuditRead,
-    /// Issue and revoke tokens, never with more scopes than its own.
+    /// Issue and revoke tokens, never with more scopes than the calling token has.
     #[serde(rename = "tokens.manage")]
     TokensManage,
 }
 
 impl TokenScope {
-    /// All of them.
     pub const ALL: [Self; 7] = [
         Self::RequestsOpen,
         Self::RequestsRead,
@@ -277,10 +277,9 @@ impl TokenScope {
         Self::TokensManage,
     ];
 
-    /// What a pipeline needs.
+    /// The scopes that a typical pipeline needs.
     pub const USUAL: [Self; 3] = [Self::RequestsOpen, Self::RequestsRead, Self::RequestsClaim];
 
-    /// The key.
     pub const fn key(self) -> &'static str {
         match self {
             Self::RequestsOpen => "requests.open",
@@ -293,7 +292,7 @@ impl TokenScope {
         }
     }
 
-    /// What a service account with this scope may do. It acts on its own requests only, which takes no permission.
+    /// Returns the permissions that this scope gives a service account. Acting on its own requests needs no permission.
     pub const fn permissions(self) -> &'static [Permission] {
         match self {
             Self::RequestsOpen => &[Permission::RequestsOpen],
@@ -307,7 +306,7 @@ impl TokenScope {
         }
     }
 
-    /// What it allows, in a few words.
+    /// Returns a short description of what the scope allows.
     pub const fn says(self) -> &'static str {
         match self {
             Self::RequestsOpen => t!(permissions.scope_requests_open),
@@ -335,7 +334,7 @@ impl std::str::FromStr for TokenScope {
 pub struct TokenView {
     pub id: Uuid,
     pub name: String,
-    /// The first characters of its secret.
+    /// The first characters of the secret.
     pub prefix: String,
     pub owner: Ref,
     pub scopes: Vec<TokenScope>,
@@ -345,17 +344,18 @@ pub struct TokenView {
     pub expires_at: Option<Timestamp>,
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub last_used_at: Option<Timestamp>,
-    /// Until when the previous secret is also valid. Absent if it isn't.
+    /// The time until which the previous secret stays valid. Absent if no previous secret is valid.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous_until: Option<Timestamp>,
-    /// When the previous secret was last used after the rotation. Absent if it wasn't used, or is no longer valid.
+    /// The last use of the previous secret after the rotation. Absent if it wasn't used, or is no longer valid.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous_used_at: Option<Timestamp>,
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub revoked_at: Option<Timestamp>,
-    /// The jobs that get this token for their ID token. It has no secret then, and no `prefix`.
+    /// The trusted pipeline whose jobs exchange their ID token for this token. Such a token has no secret and no
+    /// `prefix`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pipeline: Option<TrustedPipeline>,
 }
@@ -368,7 +368,7 @@ pub struct TokenBody {
     pub name: String,
     #[cfg_attr(feature = "openapi", schema(value_type = Vec<TokenScope>))]
     pub scopes: Vec<String>,
-    /// Days until it expires. Leave out for never.
+    /// The number of days until the token expires. Leave out for no expiry.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 3650))]
     pub expires_in_days: Option<i64>,
@@ -379,11 +379,11 @@ pub struct TokenBody {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct RotateTokenBody {
-    /// How many hours the previous secret stays valid: 0 to 168. Defaults to 24.
+    /// The number of hours for which the previous secret stays valid: 0 to 168. Defaults to 24.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 0, maximum = 168))]
     pub keep_previous_hours: Option<u32>,
-    /// Days until it expires. Leave out to keep its expiry.
+    /// The number of days until the token expires. Leave out to keep its expiry.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 3650))]
     pub expires_in_days: Option<i64>,
@@ -408,7 +408,7 @@ pub struct OrganizationView {
     pub timezone: String,
     pub request_ttl_hours: i64,
     pub approval_ttl_hours: i64,
-    /// What happens to older pending requests with the same action and target.
+    /// The handling of older pending requests with the same action and target.
     pub superseding: Superseding,
     /// Whether members need a passkey or an authenticator app to use this organization.
     pub require_second_factor: bool,
@@ -425,19 +425,19 @@ pub struct OrganizationBody {
     pub request_ttl_hours: i64,
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 8760))]
     pub approval_ttl_hours: i64,
-    /// Leave out to keep it.
+    /// Leave out to keep the current setting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub superseding: Option<Superseding>,
-    /// Leave out to keep it.
+    /// Leave out to keep the current setting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub require_second_factor: Option<bool>,
 }
 
-/// What emails and chat messages say. `GET` and `PUT /message-settings`.
+/// Settings for the content of emails and chat messages. `GET` and `PUT /message-settings`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct MessageSettings {
-    /// Whether they summarize what a request's payload changes. On by default.
+    /// Whether messages summarize the changes in a request's payload. On by default.
     pub show_changes: bool,
 }

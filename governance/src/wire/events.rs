@@ -1,4 +1,4 @@
-//! Events of the audit log as the doors show them.
+//! API types for audit log events.
 
 use super::Ref;
 use super::requests::{RequestRef, ResourceRef};
@@ -27,24 +27,25 @@ pub struct EventView {
     /// The name of the API token that was used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
-    /// Absent if the event can't be read: a later version wrote it, or someone changed it.
+    /// Absent if the event can't be read, because a later release wrote it or someone altered it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<EventKind>,
-    /// "#42 release.deploy to api / production", "team SRE".
+    /// The subject of the event, such as "#42 release.deploy to api / production" or "team SRE".
     pub subject: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<RequestRef>,
-    /// The break-glass session that it belongs to.
+    /// The break-glass session that the event belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session: Option<SessionRef>,
-    /// The affected resource. It can be deleted by now.
+    /// The affected resource, which might have been deleted since.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<ResourceRef>,
-    /// What the actor did, such as "approved".
+    /// The actor's action, such as "approved".
     pub sentence: String,
-    /// The text that someone wrote with it.
+    /// The text that someone wrote with the event, such as a comment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
+    /// Whether the event is highlighted in the audit log.
     pub prominent: bool,
     /// Details. The fields depend on the kind.
     pub detail: serde_json::Value,
@@ -54,10 +55,10 @@ pub struct EventView {
 }
 
 impl EventView {
-    /// What stands in the place of a sentence where what happened cannot be read. Such an event stands out.
+    /// The placeholder sentence for an event that can't be read. Such events are highlighted.
     pub const UNREADABLE: &str = t!(events.unreadable);
 
-    /// Who did it, by name: a member, the executor that reported a result, or Countersign itself.
+    /// Returns the name of the actor: a member, the executor that reported a result, or Countersign itself.
     pub fn who(&self) -> String {
         match &self.actor {
             Some(actor) => actor.name.clone(),
@@ -65,18 +66,18 @@ impl EventView {
         }
     }
 
-    /// Who did what, on one line: "Ana started break-glass for release.deploy".
+    /// Returns the actor and the action on one line, such as "Ana started break-glass for release.deploy".
     pub fn headline(&self) -> String {
         format!("{} {}", self.who(), self.sentence)
     }
 
-    /// What happened, if it can be read.
+    /// Parses the event's kind and details. Returns `None` if they can't be read.
     pub fn happening(&self) -> Option<Happening> {
         serde_json::from_value(json!({ "kind": self.kind?, "detail": self.detail })).ok()
     }
 }
 
-/// A break-glass session by its id, and whose it is.
+/// A break-glass session's id and holder.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SessionRef {
@@ -85,7 +86,7 @@ pub struct SessionRef {
 }
 
 impl ResourceRef {
-    /// The narrowest resource of a target; `None` for the organization.
+    /// Returns the target's most specific resource, or `None` for the organization.
     pub fn narrowest(target: &Target) -> Option<Self> {
         let project = target.project.map(|id| Self { kind: Scope::Project, id: id.0 });
         let environment = target.environment.map(|id| Self { kind: Scope::Environment, id: id.0 });

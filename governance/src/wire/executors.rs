@@ -1,4 +1,4 @@
-//! Executors and executions as the doors show and take them.
+//! API types for executors and executions.
 
 use super::Ref;
 use super::requests::RequestRef;
@@ -17,15 +17,15 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ExecutorBody {
-    /// The project whose requests it runs, by slug or id.
+    /// The project whose requests the executor runs, by slug or id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// The cluster whose requests it runs, by slug or id.
+    /// The cluster whose requests the executor runs, by slug or id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
-    /// The HTTPS address that approved requests are sent to.
+    /// The HTTPS URL that approved requests are sent to.
     pub url: String,
-    /// Keys of the actions that it runs. Leave empty for all actions that callers would run.
+    /// Keys of the actions that the executor runs. Leave empty for all actions that callers would run.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::action::Action>))]
     pub actions: Vec<String>,
@@ -33,7 +33,7 @@ pub struct ExecutorBody {
     #[serde(default = "limit_default")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 1440))]
     pub time_limit_minutes: u32,
-    /// While it's disabled, callers run the requests.
+    /// Whether the executor is enabled. While it's disabled, callers run the requests.
     #[serde(default = "yes")]
     pub enabled: bool,
 }
@@ -43,15 +43,15 @@ pub struct ExecutorBody {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ExecutorChange {
-    /// The HTTPS address that approved requests are sent to.
+    /// The HTTPS URL that approved requests are sent to.
     pub url: String,
-    /// Keys of the actions that it runs. Leave empty for all actions that callers would run.
+    /// Keys of the actions that the executor runs. Leave empty for all actions that callers would run.
     #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::action::Action>))]
     pub actions: Vec<String>,
     /// The time limit from the acknowledgement to the result: 1 to 1440 minutes.
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 1440))]
     pub time_limit_minutes: u32,
-    /// While it's disabled, callers run the requests.
+    /// Whether the executor is enabled. While it's disabled, callers run the requests.
     pub enabled: bool,
 }
 
@@ -64,7 +64,7 @@ const fn limit_default() -> u32 {
 }
 
 impl ExecutorBody {
-    /// The project or cluster that is meant. Empty texts count as absent, as forms send them.
+    /// Resolves the project or cluster. Empty strings count as absent, because forms send them for unset fields.
     pub fn place(&self, directory: &Directory) -> Result<Place, FieldErrors> {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
@@ -82,7 +82,7 @@ impl ExecutorBody {
         }
     }
 
-    /// What it says of everything else.
+    /// Returns all fields except the project and the cluster.
     pub fn change(&self) -> ExecutorChange {
         ExecutorChange {
             url: self.url.clone(),
@@ -99,20 +99,20 @@ impl ExecutorBody {
 #[serde(rename_all = "camelCase")]
 pub struct ExecutorView {
     pub id: ExecutorId,
-    /// The project whose requests it runs.
+    /// The project whose requests the executor runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<Ref>,
-    /// The cluster whose requests it runs.
+    /// The cluster whose requests the executor runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<Ref>,
     pub url: String,
-    /// The actions that it runs. Empty for all actions that callers would run.
+    /// The actions that the executor runs. Empty for all actions that callers would run.
     pub actions: Vec<Action>,
     pub time_limit_minutes: u32,
     pub enabled: bool,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
-    /// Until when requests are also signed with the previous secret.
+    /// The time until which requests are also signed with the previous secret.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub previous_secret_until: Option<Timestamp>,
@@ -123,7 +123,7 @@ pub struct ExecutorView {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ExecutorCreated {
     pub executor: ExecutorView,
-    /// `whsec_` and base64, as libraries of Standard Webhooks take it.
+    /// `whsec_` followed by base64, the format that Standard Webhooks libraries expect.
     pub secret: String,
 }
 
@@ -131,10 +131,10 @@ pub struct ExecutorCreated {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ExecutorRef {
-    /// Absent if it was removed.
+    /// Absent if the executor was removed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<ExecutorId>,
-    /// Its project or cluster in words: "project api", "cluster eu-1".
+    /// The executor's project or cluster, such as "project api" or "cluster eu-1".
     pub of: String,
     /// The host that requests are sent to.
     pub host: String,
@@ -148,21 +148,21 @@ pub struct ExecutionView {
     /// The `webhook-id`, which is the same in every attempt.
     pub id: ExecutionId,
     pub state: ExecutionState,
-    /// The number of attempts to send it.
+    /// The number of delivery attempts.
     pub attempts: u32,
-    /// The HTTP status of the last answer, if there was one.
+    /// The HTTP status of the last response, if there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_status: Option<u16>,
-    /// Why the claim or the last attempt failed. For later failures, see `detail` and `given_up`.
+    /// The reason why the claim or the last attempt failed. For later failures, see `detail` and `givenUp`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_error: Option<String>,
     /// The last report of the executor, or of the member who reported instead.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub detail: String,
-    /// Why it failed without a report.
+    /// The reason why the execution failed without a report.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub given_up: Option<String>,
-    /// When the next attempt is.
+    /// The time of the next attempt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub next_attempt_at: Option<Timestamp>,
@@ -182,7 +182,7 @@ pub struct ExecutionView {
 }
 
 impl ExecutionView {
-    /// What `last_error` begins with where the request could not be claimed, so that nothing was handed over.
+    /// The prefix of `last_error` if the request couldn't be claimed, and so was never sent.
     pub const NOT_CLAIMED: &str = t!(requests.not_claimed);
 }
 
@@ -193,10 +193,10 @@ impl ExecutionView {
 pub struct ExecutionRow {
     pub request: RequestRef,
     pub action: Action,
-    /// What the action does, to precede the name of the target: `Deploy`, `Run command on`.
+    /// The phrase that precedes the target's name in a headline: `Deploy`, `Run command on`.
     #[serde(default)]
     pub verb: String,
-    /// The target in words.
+    /// The target's name.
     pub target: String,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
@@ -209,13 +209,13 @@ pub struct ExecutionRow {
 #[serde(deny_unknown_fields)]
 pub struct CallbackBody {
     pub status: Report,
-    /// Shown on the request's page, such as the end of a log. If it's longer than 10,000 characters, the middle is left
+    /// Text for the request's page, such as the end of a log. If it's longer than 10,000 characters, the middle is left
     /// out.
     #[serde(default, deserialize_with = "machine_text::result")]
     pub detail: String,
 }
 
-/// The answer to a report.
+/// The response to an executor's report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CallbackTaken {

@@ -1,4 +1,4 @@
-//! Insights as the doors show them. Lengths of time are whole seconds.
+//! API types for insights. Durations are in whole seconds.
 
 use super::Ref;
 use crate::Timestamp;
@@ -22,16 +22,17 @@ pub struct InsightsView {
     pub until: NaiveDate,
     /// Whether requests from earlier releases are still being counted, so that the numbers can grow.
     pub counting: bool,
-    /// How requests that needed approval ended.
+    /// The outcomes of requests that needed approval.
     pub ended: EndedView,
+    /// The waiting times over the whole period.
     pub waits: WaitsView,
-    /// The same by day or week.
+    /// The waiting times by day or week.
     pub steps: Vec<StepView>,
-    /// By policy, most requests first. At most 50.
+    /// The waiting times by policy, most requests first. At most 50.
     pub policies: Vec<GroupView>,
-    /// By team of the reviewers. At most 50.
+    /// The waiting times by the reviewers' team. At most 50.
     pub teams: Vec<GroupView>,
-    /// By project. At most 50.
+    /// The waiting times by project. At most 50.
     pub projects: Vec<GroupView>,
     /// Pending requests by age.
     pub pending: Vec<AgeView>,
@@ -56,22 +57,22 @@ pub struct EndedView {
     pub expired: u64,
 }
 
-/// How long decided requests waited.
+/// The waiting times of decided requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct WaitsView {
     /// The number of approved and rejected requests.
     pub decided: u64,
-    /// Until the first review. Absent if there was none.
+    /// The time until the first review. Absent if there was none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_review: Option<LengthView>,
-    /// Until the decision. Absent if there was none.
+    /// The time until the decision. Absent if there was none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decision: Option<LengthView>,
 }
 
-/// The median and the 90th percentile, off by at most 3 %.
+/// The median and the 90th percentile of a waiting time, accurate to within 3 %.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -80,7 +81,7 @@ pub struct LengthView {
     pub p90_seconds: u64,
 }
 
-/// A day or a week.
+/// The waiting times of one day or week.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct StepView {
@@ -92,15 +93,16 @@ pub struct StepView {
     pub waits: WaitsView,
 }
 
-/// The requests of one policy, team or project.
+/// The waiting times of one policy, team or project.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct GroupView {
+    /// The policy, team or project.
     pub of: Ref,
     pub waits: WaitsView,
 }
 
-/// Pending requests of about the same age.
+/// The number of pending requests in an age range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -120,7 +122,7 @@ pub struct QuickView {
     pub member: Ref,
     /// Approvals within 10 seconds after the request was created.
     pub quick: u64,
-    /// All their approvals of other people's requests that ended as approved.
+    /// The member's total approvals of other people's requests that ended as approved.
     pub approvals: u64,
 }
 
@@ -131,15 +133,15 @@ pub struct PairView {
     pub sides: Vec<SideView>,
 }
 
-/// One of two members.
+/// One member of a pair who approve each other's requests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SideView {
     pub member: Ref,
-    /// How many of their requests were approved.
+    /// The number of this member's requests that were approved.
     pub requests: u64,
-    /// How many of these the other member approved.
+    /// The number of those requests that the other member approved.
     pub by_the_other: u64,
 }
 
@@ -149,14 +151,14 @@ pub struct SideView {
 #[serde(rename_all = "camelCase")]
 pub struct BreakGlassFigures {
     pub sessions: u64,
-    /// The total time that they were active.
+    /// The total time that the sessions were active.
     pub active_seconds: u64,
     pub longest_seconds: u64,
-    /// Overdue reviews, also of earlier sessions.
+    /// The number of overdue reviews, including those of earlier sessions.
     pub overdue_reviews: u64,
 }
 
-/// A request behind a figure. For an expired request, its expiry counts as the decision.
+/// A request that counts toward an insights figure. For an expired request, its expiry counts as the decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -164,10 +166,10 @@ pub struct DecidedView {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
-    /// What the action does, to precede the name of the target: `Deploy`, `Run command on`.
+    /// The phrase that precedes the target's name in a headline: `Deploy`, `Run command on`.
     #[serde(default)]
     pub verb: String,
-    /// The target in words, as it was when the request was opened.
+    /// The target's name when the request was opened.
     pub target: String,
     pub requester: Ref,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
@@ -175,7 +177,7 @@ pub struct DecidedView {
     /// The day of the decision, in the organization's time zone.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
     pub decided_on: NaiveDate,
-    /// Until the first review. With `quickApprover`, until that member's approval.
+    /// The time until the first review. With `quickApprover`, the time until that member's approval.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub review_seconds: Option<u64>,
     pub decision_seconds: u64,

@@ -1,4 +1,4 @@
-//! What open pages are told while they are read.
+//! Live updates that the server sends to open pages.
 
 use super::Ref;
 use super::requests::RequestRef;
@@ -7,28 +7,28 @@ use crate::event::EventKind;
 use crate::ids::OrganizationId;
 use serde::{Deserialize, Serialize};
 
-/// What happened since the reader was told last.
+/// The changes since the client's last update.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LiveNews {
-    /// The sequence of the organization's newest event: where to go on.
+    /// The sequence number of the organization's newest event, from which the next update continues.
     pub last: i64,
-    /// The organization: a reader who came to act in another one is told nothing more on this page.
+    /// The organization of this update. If the user has switched to another one, the page gets no more updates.
     pub organization: OrganizationId,
-    /// What happened to requests, in order; of a long absence only the newest.
+    /// The request events, in order. After a long absence, only the newest ones.
     pub events: Vec<LiveEvent>,
-    /// Whether more happened than is told.
+    /// Whether there were more events than `events` holds.
     pub more: bool,
-    /// Whether a break-glass session began or ended: every page tells of those that run.
+    /// Whether a break-glass session started or ended. Every page shows the active sessions.
     pub running: bool,
-    /// Whether anything happened to a session: for the pages that show sessions.
+    /// Whether any break-glass session changed, for the pages that show sessions.
     pub sessions: bool,
-    /// Whether one of the events is about a request that needs the reader's approval now.
+    /// Whether one of the events is about a request that needs the user's approval now.
     #[serde(default)]
     pub needed: bool,
     pub counts: LiveCounts,
 }
 
-/// Something that happened to a request. Every member may see it.
+/// An event of a request. Every member can see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LiveEvent {
     pub sequence: i64,
@@ -38,15 +38,15 @@ pub struct LiveEvent {
     /// Absent if Countersign itself acted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<Ref>,
-    /// "Bo approved".
+    /// A short description, such as "Bo approved".
     pub says: String,
 }
 
-/// The numbers in the frame of every page.
+/// The counts shown in the navigation of every page.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LiveCounts {
-    /// Requests that the reader can approve now.
+    /// The number of requests that the user can approve now.
     pub waiting: u64,
-    /// Unread notifications and alerts. Each count stops at 100.
+    /// The number of unread notifications and alerts. Each of the two is capped at 100.
     pub unread: u64,
 }

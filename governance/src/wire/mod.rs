@@ -1,5 +1,5 @@
-//! The JSON of the doors: camelCase, ids as UUIDs, times
-//! as RFC 3339 UTC. Bodies refuse unknown fields. Web pages, REST and command line share these.
+//! The JSON types shared by the web app, the REST API and the CLI. Fields are camelCase, ids are UUIDs, and times are
+//! RFC 3339 in UTC. Request bodies reject unknown fields.
 
 pub mod accounts;
 pub mod actions;
@@ -26,7 +26,7 @@ pub use crate::ids::Ref;
 
 use serde::{Deserialize, Serialize};
 
-/// A page of a list. Pass `next` as `after` to get the next page. Absent on the last page.
+/// A page of a list. Pass `next` as `after` to get the next page. `next` is absent on the last page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Page<T> {

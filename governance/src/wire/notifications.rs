@@ -1,4 +1,4 @@
-//! Notifications as the doors show them.
+//! API types for notifications, alerts and notification settings.
 
 use super::Ref;
 use super::events::EventView;
@@ -9,7 +9,7 @@ use crate::zone::Tz;
 use crate::{Action, StateName, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// A notification about a request. Each request has at most one of each kind. News make it unread again.
+/// A notification about a request. Each request has at most one of each kind. New activity makes it unread again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -18,20 +18,20 @@ pub struct NotificationView {
     pub kind: NotificationKind,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
-    /// "El requested your approval", "Approved by Bo. No action needed".
+    /// A summary, such as "El requested your approval" or "Approved by Bo. No action needed".
     pub sentence: String,
-    /// The text that belongs to it, such as a comment or the detail of a result.
+    /// Accompanying text, such as a comment or the detail of a result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
     /// The member who acted. Absent if Countersign itself acted, or no one did.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<Ref>,
     pub request: NotifiedRequest,
-    /// When it was read. Absent if it's unread.
+    /// The time when the notification was read. Absent if it's unread.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub read_at: Option<Timestamp>,
-    /// When it stopped needing your attention. It then counts as read.
+    /// The time when the notification stopped needing your attention. From then on it counts as read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub handled_at: Option<Timestamp>,
@@ -45,13 +45,13 @@ pub struct NotifiedRequest {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
-    /// What the action does, to precede the name of the target: `Deploy`, `Run command on`.
+    /// The phrase that precedes the target's name in a headline: `Deploy`, `Run command on`.
     #[serde(default)]
     pub verb: String,
-    /// The target in words.
+    /// The target's name.
     pub target: String,
     pub state: StateName,
-    /// When it expires.
+    /// The time when the request expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub expires_at: Option<Timestamp>,
@@ -64,25 +64,25 @@ pub struct NotifiedRequest {
 #[serde(rename_all = "camelCase")]
 pub struct AlertView {
     pub event: EventView,
-    /// When it was read. Absent if it's unread.
+    /// The time when the alert was read. Absent if it's unread.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub read_at: Option<Timestamp>,
 }
 
-/// The alerts to mark as read: those of these events, or all up to a sequence.
+/// The alerts to mark as read, either by event id or up to a sequence number.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AlertsReadBody {
     #[serde(default)]
     pub events: Vec<EventId>,
-    /// Marks all alerts up to this sequence. Later ones stay unread.
+    /// Marks all alerts up to this sequence number. Later ones stay unread.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<i64>,
 }
 
-/// The notifications to mark as read: these, or all.
+/// The notifications to mark as read, either by id or all of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
@@ -91,7 +91,7 @@ pub struct ReadBody {
     pub ids: Vec<NotificationId>,
     #[serde(default)]
     pub all: bool,
-    /// With `all`: marks only those up to this time. Later ones stay unread.
+    /// With `all`, marks only notifications up to this time. Later ones stay unread.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub until: Option<Timestamp>,
@@ -111,16 +111,17 @@ pub struct Unread {
 pub struct NotificationPreferences {
     /// The kinds of notifications that you get.
     pub kinds: Vec<NotificationKind>,
-    /// The kinds that are also emailed, if the server sends emails. Leave out for all of `kinds`. Others are ignored.
+    /// The kinds that are also emailed, if the server sends emails. Leave out for all of `kinds`. Kinds that aren't in
+    /// `kinds` are ignored.
     #[serde(default = "every_kind")]
     pub email: Vec<NotificationKind>,
-    /// When you get no emails. Leave out for emails at any hour. Alerts are emailed at any hour.
+    /// The hours in which you get no emails. Leave out for emails at any hour. Alerts are emailed at any hour.
     #[serde(default, rename = "quietHours", skip_serializing_if = "Option::is_none")]
     pub quiet_hours: Option<QuietHoursBody>,
 }
 
 impl NotificationPreferences {
-    /// What it comes to: nothing is told by email that is not told at all.
+    /// Removes the kinds from `email` that aren't in `kinds`.
     #[must_use]
     pub fn effective(mut self) -> Self {
         self.email.retain(|kind| self.kinds.contains(kind));
@@ -133,7 +134,7 @@ fn every_kind() -> Vec<NotificationKind> {
 }
 
 impl Default for NotificationPreferences {
-    /// What a member is told until they choose.
+    /// Enables all notifications and emails, at any hour.
     fn default() -> Self {
         Self { kinds: every_kind(), email: every_kind(), quiet_hours: None }
     }
@@ -153,7 +154,7 @@ pub struct QuietHoursBody {
 }
 
 impl QuietHoursBody {
-    /// The hours that are meant. The errors are of the fields below `quietHours`.
+    /// Validates the hours and the time zone. Errors are reported on the fields under `quietHours`.
     pub fn check(&self) -> Result<QuietHours, FieldErrors> {
         let zone = self.timezone.parse::<Tz>();
         let zone = zone.map_err(|unknown| FieldErrors::one("quietHours.timezone", unknown.to_string()))?;

@@ -1,4 +1,4 @@
-//! Policies and bindings as the doors show and take them.
+//! API types for policies and bindings.
 
 use super::Ref;
 use crate::Timestamp;
@@ -19,29 +19,29 @@ pub struct PolicyView {
     pub archived: bool,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
-    /// When the current version was saved, and by whom.
+    /// The time when the current version was saved.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub saved_at: Timestamp,
     pub saved_by: Ref,
     #[serde(rename = "policy")]
     pub body: PolicyBody,
-    /// The quorum in words.
+    /// A description of the quorum.
     pub quorum_says: String,
-    /// When it applies, in words.
+    /// A description of the conditions under which the policy applies.
     pub conditions_say: String,
-    /// Who can approve, in words.
+    /// A description of the approvers.
     pub approvers_say: String,
-    /// The reminders in words. Absent if there are none.
+    /// A description of the reminders. Absent if there are none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders_say: Option<String>,
     pub bindings: Vec<BindingView>,
-    /// Why not enough members can approve. Empty if they can.
+    /// The reasons why too few members can approve. Empty if enough can.
     pub infeasible: Vec<String>,
-    /// Members whose requests no one could approve, in sentences.
+    /// Sentences that name the members whose requests no one could approve.
     pub in_vain: Vec<String>,
 }
 
-/// A saved version.
+/// A saved version of a policy.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -52,13 +52,13 @@ pub struct VersionView {
     pub saved_by: Ref,
     #[serde(rename = "policy")]
     pub body: PolicyBody,
-    /// Every field in words.
+    /// A description of each field.
     pub fields: Vec<FieldWords>,
-    /// The changes from the version before, in words. Empty for the first.
+    /// The changes from the previous version. Empty for the first version.
     pub changes: Vec<FieldChange>,
 }
 
-/// A new version. With `baseVersion`, two editors never overwrite each other's changes.
+/// A new version of a policy. With `baseVersion`, two editors never overwrite each other's changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -67,16 +67,17 @@ pub struct VersionBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base_version: Option<u32>,
     pub policy: PolicyBody,
-    /// The reason. Policies can require one.
+    /// The reason for the change. Policies can require one.
     #[serde(default, skip_serializing_if = "String::is_empty", deserialize_with = "crate::machine_text::reason")]
     pub reason: String,
-    /// To make a change that would lock people out, the `confirm` of the answer that said so (409).
+    /// To make a change that would lock people out, send the `confirm` value from the response that warned about it
+    /// (409).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>))]
     pub confirm: Option<Digest>,
 }
 
-/// A binding.
+/// A policy's binding to the organization or a resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct BindingView {
@@ -86,7 +87,7 @@ pub struct BindingView {
     /// The resource. Absent for the organization.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Ref>,
-    /// The resource in words: "api / production".
+    /// The resource's name, such as "api / production".
     pub name: String,
     pub mode: Mode,
 }
@@ -100,13 +101,13 @@ pub struct BindBody {
     pub policy: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub organization: Option<bool>,
-    /// By slug or id.
+    /// A project, by slug or id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// By `project/name` or id.
+    /// An environment, by `project/name` or id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
-    /// By slug or id.
+    /// A cluster, by slug or id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
     #[serde(default)]
@@ -114,27 +115,27 @@ pub struct BindBody {
 }
 
 impl BindBody {
-    /// The place that it names.
+    /// Returns the fields that name the resource.
     pub fn place(&self) -> PlaceBody {
         let Self { organization, project, environment, cluster, .. } = self.clone();
         PlaceBody { organization, project, environment, cluster }
     }
 }
 
-/// A place. Set exactly one field.
+/// The organization or one of its resources. Set exactly one field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PlaceBody {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub organization: Option<bool>,
-    /// By slug or id.
+    /// A project, by slug or id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// By `project/name` or id.
+    /// An environment, by `project/name` or id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
-    /// By slug or id.
+    /// A cluster, by slug or id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
 }
@@ -163,7 +164,7 @@ pub enum Gated {
 }
 
 impl Gated {
-    /// What came of the request for the change.
+    /// Returns `Done` if the change's request has succeeded, and `Pending` otherwise.
     pub fn of(request: &Request) -> Self {
         match request.state.name() {
             StateName::Succeeded => Self::Done { request: Some(request.id) },
@@ -171,7 +172,7 @@ impl Gated {
         }
     }
 
-    /// The request that was opened for the change, if one was.
+    /// Returns the request that was opened for the change, if any.
     pub fn request(&self) -> Option<RequestId> {
         match self {
             Self::Done { request } => *request,

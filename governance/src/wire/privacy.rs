@@ -1,4 +1,4 @@
-//! Erasing someone's personal data, and how long payloads are kept.
+//! API types for erasing personal data and for payload retention.
 
 use crate::Timestamp;
 use crate::fields::{FieldErrors, required_line};
@@ -11,16 +11,16 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct ErasureBody {
-    /// To confirm whom you mean.
+    /// The member's name, as a confirmation.
     pub member_name: String,
-    /// Why. The audit log keeps it, so don't name anyone.
+    /// The reason for the erasure. The audit log keeps it, so don't name anyone.
     pub reason: String,
-    /// Whether to erase the reasons and comments that they wrote, too.
+    /// Whether to also erase the reasons and comments that the member wrote.
     pub texts: bool,
 }
 
 impl ErasureBody {
-    /// The reason, where the name is that of the member and something is given as the reason.
+    /// Checks that the confirmation matches the name `member` and that a reason is given. Returns the reason.
     pub fn check(&self, member: &str) -> Result<String, FieldErrors> {
         let mut errors = FieldErrors::default();
         let name = required_line(&mut errors, "memberName", &self.member_name, 100);
@@ -38,7 +38,7 @@ impl ErasureBody {
     }
 }
 
-/// How long payloads are kept: `GET` and `PUT /retention`.
+/// The retention period of payloads: `GET` and `PUT /retention`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -49,7 +49,7 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// The same, if it's a length that can be chosen.
+    /// Checks that the period is at most 120 months.
     pub fn check(self) -> Result<Self, FieldErrors> {
         if self.payload_months <= 120 {
             return Ok(self);
@@ -57,7 +57,7 @@ impl Retention {
         Err(FieldErrors::one("payloadMonths", t!(audit.retention_out_of_range)))
     }
 
-    /// "for 12 months", "forever".
+    /// Describes the period, such as "for 12 months" or "forever".
     pub fn says(self) -> String {
         match self.payload_months {
             0 => t!(audit.kept_forever).to_owned(),
@@ -66,7 +66,7 @@ impl Retention {
     }
 }
 
-/// When and why a payload was removed. Its digest stays.
+/// A notice that a payload was removed after its retention period. Its digest is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]

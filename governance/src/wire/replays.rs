@@ -1,4 +1,4 @@
-//! Replays as the doors take and show them.
+//! API types for replaying a policy against past requests.
 
 use super::Ref;
 use super::policies::PlaceBody;
@@ -9,13 +9,11 @@ use crate::policy::PolicyBody;
 use crate::replay::{Difference, Pace, Tally};
 use serde::{Deserialize, Serialize};
 
-/// How many days back a replay goes where nothing is said.
 pub const DAYS: u32 = 30;
 
-/// How many days back a replay goes at most.
 pub const DAYS_MOST: u32 = 365;
 
-/// How many places can be named at most.
+/// The maximum number of places at which a replay can assume that a policy is enforced.
 pub const PLACES_MOST: usize = 1000;
 
 /// `POST /approval-policies/{id}/replay`. Set a version or a draft. Defaults to the current version.
@@ -23,7 +21,7 @@ pub const PLACES_MOST: usize = 1000;
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct ReplayBody {
-    /// How many days to look back: 1 to 365. Defaults to 30.
+    /// The number of days to look back: 1 to 365. Defaults to 30.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 365))]
     pub days: Option<u32>,
@@ -35,28 +33,28 @@ pub struct ReplayBody {
     pub policy: Option<PolicyBody>,
     /// Whether to include bindings in the mode `observe`.
     pub observed: bool,
-    /// Where to assume that it's enforced, instead of its bindings. At most 1000 places. Required if the scope differs
-    /// from the level of its bindings.
+    /// The places at which to assume that the policy is enforced, instead of its bindings. At most 1000. Required if
+    /// the policy's scope differs from the level of its bindings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub places: Option<Vec<PlaceBody>>,
 }
 
-/// `POST /replays`. For a new policy.
+/// `POST /replays`. Replays a new, unsaved policy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DraftReplayBody {
-    /// How many days to look back: 1 to 365. Defaults to 30.
+    /// The number of days to look back: 1 to 365. Defaults to 30.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 365))]
     pub days: Option<u32>,
     pub policy: PolicyBody,
-    /// Where to assume that it's enforced. At most 1000 places. Leave out for everywhere in its scope.
+    /// The places at which to assume that the policy is enforced. At most 1000. Leave out for every place in its scope.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places: Option<Vec<PlaceBody>>,
 }
 
-/// How a policy would have affected recent requests.
+/// The effect that a policy would have had on recent requests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -71,21 +69,21 @@ pub struct ReplayView {
     /// The version. Absent for a draft.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<u32>,
-    /// Where it was assumed to be enforced: "api / production".
+    /// The places at which the policy was assumed to be enforced, such as "api / production".
     pub places: Vec<String>,
     /// The number of bindings in the mode `observe` that were left out.
     pub observed: usize,
-    /// The number of opened requests.
+    /// The number of requests opened in the period.
     pub requests: u64,
     /// The number of requests that were left out, because their target was deleted.
     pub gone: u64,
-    /// How many needed approval for this policy.
+    /// The number of requests that needed approval for this policy at the time.
     pub gated_then: u64,
-    /// How many would have needed it.
+    /// The number of requests that would have needed approval for the replayed version.
     pub gated_now: u64,
-    /// The differences, in groups.
+    /// The affected requests, grouped by the kind of difference.
     pub differences: Vec<ReplayGroup>,
-    /// How long requests would have waited. Absent if there is nothing to compare with.
+    /// The estimated waiting times. Absent if there is nothing to compare with.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting: Option<WaitingView>,
 }
@@ -95,10 +93,10 @@ pub struct ReplayView {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ReplayGroup {
     pub difference: Difference,
-    /// What it means.
+    /// An explanation of the difference.
     pub says: String,
     pub count: u64,
-    /// The newest of them.
+    /// The newest requests of the group.
     pub requests: Vec<ReplayedRequest>,
 }
 
@@ -110,38 +108,38 @@ pub struct ReplayedRequest {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
-    /// What the action does, to precede the name of the target: `Deploy`, `Run command on`.
+    /// The phrase that precedes the target's name in a headline: `Deploy`, `Run command on`.
     #[serde(default)]
     pub verb: String,
-    /// The target in words, as it was when the request was opened.
+    /// The target's name when the request was opened.
     pub target: String,
     pub requester: Ref,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
     /// Additional members who could have approved.
     pub gained: Vec<Ref>,
-    /// Members who could approve, but couldn't have.
+    /// Members who could approve at the time, but couldn't under the replayed version.
     pub lost: Vec<Ref>,
     /// Whether the quorum would have been different.
     pub quorum: bool,
 }
 
-/// How long requests would have waited that newly need approval, based on past decisions.
+/// The estimated waiting times of requests that would newly need approval, based on past decisions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct WaitingView {
-    /// The number of past decisions used for this, at most 1000.
+    /// The number of past decisions behind the estimate, at most 1000.
     pub decisions: u64,
     pub median_seconds: i64,
     pub p90_seconds: i64,
-    /// The median wait, times the number of these requests.
+    /// The median wait, multiplied by the number of requests that would newly need approval.
     pub total_median_seconds: i64,
     pub total_p90_seconds: i64,
 }
 
 impl WaitingView {
-    /// What the newly gated requests of a tally would have waited.
+    /// Estimates the waiting times of the tally's requests that would newly need approval.
     pub fn of(pace: &Pace, tally: &Tally) -> Self {
         let (median, p90) = pace.of_all(tally.count(Difference::NewlyGated));
         Self {
@@ -155,7 +153,7 @@ impl WaitingView {
 }
 
 impl ReplayView {
-    /// How many requests would have met with a difference.
+    /// Returns the number of requests with this kind of difference.
     pub fn count(&self, difference: Difference) -> u64 {
         self.differences.iter().find(|group| group.difference == difference).map_or(0, |group| group.count)
     }

@@ -1,4 +1,4 @@
-//! Service accounts, and what the jobs of their pipelines get.
+//! API types for service accounts and the tokens of their pipeline jobs.
 
 use super::Ref;
 use super::directory::{TokenScope, TokenView};
@@ -7,7 +7,7 @@ use crate::{CodeHost, Timestamp};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// A service account: pipelines act as it. It never approves.
+/// A service account, the identity that pipelines act as. Service accounts never approve.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -15,13 +15,13 @@ pub struct ServiceAccountView {
     pub id: Uuid,
     pub name: String,
     pub active: bool,
-    /// The team to ask about it.
+    /// The team to contact about this service account.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub team: Option<Ref>,
     pub scopes: Vec<TokenScope>,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
-    /// Its API tokens and trusted pipelines, without those that are revoked.
+    /// The account's API tokens and trusted pipelines, except revoked ones.
     pub tokens: Vec<TokenView>,
 }
 
@@ -31,13 +31,13 @@ pub struct ServiceAccountView {
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct ServiceAccountBody {
     pub name: String,
-    /// The team to ask about it, by id or name.
+    /// The team to contact about this service account, by id or name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub team: Option<String>,
-    /// What its API tokens can do. Not `tokens.manage`.
+    /// The scopes of the account's API tokens. `tokens.manage` isn't allowed.
     #[cfg_attr(feature = "openapi", schema(value_type = Vec<TokenScope>))]
     pub scopes: Vec<String>,
-    /// If false, its API tokens don't work.
+    /// If `false`, the account's API tokens don't work.
     pub active: bool,
 }
 
@@ -53,7 +53,7 @@ impl Default for ServiceAccountBody {
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct AccountTokenBody {
     pub name: String,
-    /// Days until it expires. Leave out for never.
+    /// The number of days until the token expires. Leave out for no expiry.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 3650))]
     pub expires_in_days: Option<i64>,
@@ -64,7 +64,7 @@ pub struct AccountTokenBody {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct PipelineSessionBody {
-    /// The ID token that GitHub Actions or GitLab gave to the job, for the audience that is the server's URL.
+    /// The ID token that GitHub Actions or GitLab issued to the job, with the server's URL as its audience.
     pub id_token: String,
     /// Your organization, by slug or id. Needed only if several organizations on the server trust the job.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -72,8 +72,8 @@ pub struct PipelineSessionBody {
     /// The service account, by id or name. Needed only if several trust the job.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service_account: Option<String>,
-    /// For a re-run at GitHub: who started it, such as `github:octocat`. Unless they also started the first run, the
-    /// starter counts as unknown.
+    /// For a re-run at GitHub: the person who started it, such as `github:octocat`. Unless they also started the first
+    /// run, the starter counts as unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub triggered_by: Option<String>,
 }
@@ -88,12 +88,13 @@ pub struct PipelineSession {
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub expires_at: Timestamp,
     pub service_account: Ref,
-    /// The member who started the job. Absent if no one knows who did.
+    /// The member who started the job. Absent if the starter is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub triggered_by: Option<Ref>,
 }
 
-/// The id that a name at GitHub or GitLab had in the first ID token. Jobs with another id under this name are refused.
+/// The id that a GitHub or GitLab name had in the first ID token that used it. Jobs with another id under this name are
+/// refused.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -102,7 +103,7 @@ pub struct CodeHostIdView {
     pub host: CodeHost,
     pub issuer: String,
     pub kind: NameKind,
-    /// In lower case.
+    /// The name at GitHub or GitLab, in lower case.
     pub name: String,
     /// The id at GitHub or GitLab.
     pub host_id: String,
@@ -110,7 +111,7 @@ pub struct CodeHostIdView {
     pub first_seen_at: Timestamp,
 }
 
-/// Your names where pipelines run. If a job that you started opens a request, you count as the requester.
+/// Your user names at GitHub and GitLab. If a job that you started opens a request, you count as the requester.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields, default)]

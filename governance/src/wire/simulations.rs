@@ -1,4 +1,4 @@
-//! Simulations as the doors take and show them.
+//! API types for simulating a request and its reviews.
 
 use super::Ref;
 use super::requests::{BindingRef, FinishView, PayloadBody, TargetBody, TargetView, check_text, target_body};
@@ -38,7 +38,7 @@ pub struct SimulationBody {
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Timestamp>,
-    /// Doesn't affect the result. The answer has its digest.
+    /// An optional payload. It doesn't affect the result, but the response includes its digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub payload: Option<PayloadBody>,
     /// Reviews, in order.
@@ -46,7 +46,7 @@ pub struct SimulationBody {
     pub reviews: Vec<SimulatedReview>,
 }
 
-/// An assumed review.
+/// A hypothetical review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
@@ -56,7 +56,7 @@ pub struct SimulatedReview {
     pub verdict: Verdict,
 }
 
-/// What is tried, checked.
+/// A validated simulation input.
 #[derive(Clone, Debug)]
 pub struct Scenario {
     pub input: RequestInput,
@@ -64,19 +64,18 @@ pub struct Scenario {
     pub at: Timestamp,
 }
 
-/// More reviews than this are a mistake.
 const MOST_REVIEWS: usize = 100;
 
-/// The years in which a request can be tried: those that are written with four digits, from the
-/// beginning of Unix time. Instants near the end of what can be counted have no deadline after them.
+/// The years in which a request can be simulated: four-digit years since the Unix epoch. Near the largest timestamp,
+/// computing a deadline would overflow.
 const YEARS: std::ops::RangeInclusive<i32> = 1970..=9999;
 
 impl SimulationBody {
-    /// What is meant, or an error for each field that cannot be accepted. `caller` and `now` stand
-    /// in for what is absent.
+    /// Validates the body, with an error for each invalid field. `caller` and `now` are the defaults for `actor` and
+    /// `at`.
     pub fn check(self, facts: &Facts, caller: MemberId, now: Timestamp) -> Result<Scenario, FieldErrors> {
         if self.reviews.len() > MOST_REVIEWS {
-            // Not looked up at all: each is compared with everyone.
+            // Return before looking up the reviewers, because each lookup scans all members.
             return Err(FieldErrors::one("reviews", t!(requests.too_many_reviews, max = MOST_REVIEWS)));
         }
         let mut errors = FieldErrors::default();
@@ -113,7 +112,7 @@ impl SimulationBody {
         let input = RequestInput {
             id: RequestId(Uuid::nil()),
             number: 0,
-            // Without errors nothing of this is a stand-in.
+            // All errors were returned above, so these fallbacks are never used.
             action: action.unwrap_or(Action::ReleaseDeploy),
             target: target.unwrap_or_default(),
             touches: Default::default(),
@@ -129,16 +128,16 @@ impl SimulationBody {
     }
 }
 
-/// The result, with reasons.
+/// The result of a simulation, with an explanation for each policy.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SimulationView {
-    /// The result in a few words: "approval required by Production Deploy Gate".
+    /// A short summary, such as "approval required by Production Deploy Gate".
     pub says: String,
     pub actor: Ref,
     pub action: Action,
-    /// The action's name, as people read it.
+    /// The action's display name.
     #[serde(default)]
     pub action_name: String,
     pub target: TargetView,
@@ -148,16 +147,17 @@ pub struct SimulationView {
     /// The state after the reviews. Absent if the request would be blocked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<StateName>,
-    /// What blocks it.
+    /// The violations that block the request.
     pub violations: Vec<Violation>,
-    /// A permission that the requester would need. The result assumes that they have it.
+    /// A permission that the requester lacks. The result assumes that they have it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lacks: Option<Permission>,
     /// All policies: first those that are enforced, then those in the mode `observe`, then those that don't apply.
     pub policies: Vec<SimulatedPolicy>,
     /// The result of each review, in order.
     pub reviews: Vec<ReceivedReview>,
-    /// The fewest people who could complete the request. Absent if it needs nothing, or no one could.
+    /// The fewest members who could complete the request. Absent if no approvals are missing, or if no one could
+    /// complete it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish: Option<FinishView>,
     pub payload_digest: Digest,
@@ -171,13 +171,13 @@ pub struct SimulatedPolicy {
     pub id: Uuid,
     pub name: String,
     pub version: u32,
-    /// Whether it applies.
+    /// Whether the policy applies.
     pub matched: bool,
-    /// Why it applies or not.
+    /// An explanation of why the policy does or doesn't apply.
     pub why: Finding,
-    /// The quorum in words.
+    /// A description of the quorum.
     pub quorum: String,
-    /// Its progress. Absent if it doesn't apply.
+    /// The policy's progress. Absent if the policy doesn't apply.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub standing: Option<SimulatedStanding>,
 }
@@ -190,13 +190,14 @@ pub struct SimulatedStanding {
     pub mode: Mode,
     pub bindings: Vec<BindingRef>,
     pub satisfied: bool,
-    /// What it still needs, in one phrase: "2 approvals, including 1 from SRE". Empty if it is satisfied.
+    /// The missing approvals in one phrase, such as "2 approvals, including 1 from SRE". Empty if the policy is
+    /// satisfied.
     pub missing: Vec<String>,
-    /// Why it is satisfied or not.
+    /// An explanation of why the policy is or isn't satisfied.
     pub verdict: Finding,
-    /// By name.
+    /// The members who can approve, sorted by name.
     pub eligible: Vec<EligibleMember>,
-    /// Why not enough members can approve. Empty if they can.
+    /// The reasons why too few members can approve. Empty if enough can.
     pub infeasible: Vec<String>,
 }
 
@@ -206,7 +207,7 @@ pub struct SimulatedStanding {
 pub struct EligibleMember {
     pub id: MemberId,
     pub name: String,
-    /// "member of SRE".
+    /// The reason why the member is eligible, such as "member of SRE".
     pub ground: String,
 }
 
@@ -218,13 +219,13 @@ pub struct ReceivedReview {
     pub verdict: Verdict,
     /// `recorded`, or the code of the refusal.
     pub received: String,
-    /// The refusal as a sentence.
+    /// The refusal's message. Absent if the review was recorded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub says: Option<String>,
 }
 
 impl SimulationView {
-    /// What would happen in a scenario.
+    /// Simulates the scenario and builds the view of its result.
     pub fn of(scenario: &Scenario, facts: &Facts) -> Self {
         let Scenario { input, reviews, at } = scenario;
         let simulation = simulate(input, reviews, facts, *at);
@@ -314,7 +315,7 @@ impl SimulatedStanding {
 }
 
 impl SimulationBody {
-    /// What an earlier request asked for, by whom and when, with its reviews.
+    /// Builds a simulation of an earlier request, with its requester, time and reviews.
     pub fn of(request: &Request, facts: &Facts) -> Self {
         Self {
             actor: Some(request.requester.to_string()),

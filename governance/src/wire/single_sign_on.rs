@@ -1,14 +1,14 @@
-//! Single sign-on as the doors show and take it.
+//! API types for single sign-on and SCIM settings.
 
 use crate::Timestamp;
 use crate::ids::Ref;
 use serde::{Deserialize, Serialize};
 
-/// Who can join by single sign-on, and what the groups of providers give.
+/// The single sign-on settings: the rules for joining, and the mapping of providers' groups to teams and org roles.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SignOnView {
-    /// The providers that the server has.
+    /// The providers that are configured on the server.
     pub providers: Vec<ProviderView>,
     pub joining: Vec<JoiningView>,
     pub groups: Vec<GroupView>,
@@ -16,14 +16,14 @@ pub struct SignOnView {
     pub scim: Vec<ScimView>,
 }
 
-/// A provider, such as Okta.
+/// An identity provider, such as Okta.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ProviderView {
     pub name: String,
     pub issuer: String,
-    /// Whether it says in which groups people are, at a login or by SCIM.
+    /// Whether the provider sends people's groups, at login or by SCIM.
     pub sends_groups: bool,
 }
 
@@ -37,7 +37,7 @@ pub struct JoiningView {
     pub domain: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// The org role that they get.
+    /// The org role that these people get.
     pub org_role: Ref,
 }
 
@@ -52,7 +52,7 @@ pub struct GroupView {
     pub org_roles: Vec<Ref>,
 }
 
-/// `PUT /single-sign-on`: all rules. Those that you leave out are removed.
+/// `PUT /single-sign-on`: all rules. Rules that you leave out are removed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -61,12 +61,12 @@ pub struct SignOnBody {
     pub groups: Vec<GroupBody>,
 }
 
-/// Who can join without an invitation. Give either a domain or a group.
+/// A rule that lets people join without an invitation. Set either a domain or a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct JoiningBody {
-    /// The provider's name or issuer. Can be left out if there is only one.
+    /// The provider's name or issuer. Optional if there is only one provider.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<String>,
     /// A domain of email addresses, such as `example.com`.
@@ -75,23 +75,23 @@ pub struct JoiningBody {
     /// A group, as the provider sends it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// The org role that they get, by id or name.
+    /// The org role that these people get, by id or name.
     pub org_role: String,
 }
 
-/// What everyone in a group has: teams, org roles, or both.
+/// A rule that gives teams, org roles or both to everyone in a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct GroupBody {
-    /// The provider's name or issuer. Can be left out if there is only one.
+    /// The provider's name or issuer. Optional if there is only one provider.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<String>,
     /// The group, as the provider sends it.
     pub group: String,
-    /// By id or name.
+    /// The teams, by id or name.
     pub teams: Vec<String>,
-    /// By id or name.
+    /// The org roles, by id or name.
     pub org_roles: Vec<String>,
 }
 
@@ -106,11 +106,11 @@ pub struct ScimView {
     /// The org role that new members get. Absent if it was deleted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub org_role: Option<Ref>,
-    /// How many active users the provider has sent.
+    /// The number of active users that the provider has sent.
     pub users: u64,
-    /// The names of the groups that it has sent.
+    /// The names of the groups that the provider has sent.
     pub groups: Vec<String>,
-    /// When it last called, to the minute.
+    /// The time of the provider's last call, to the minute.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub last_used_at: Option<Timestamp>,
@@ -121,19 +121,19 @@ pub struct ScimView {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct ScimBody {
-    /// The provider's name or issuer. Can be left out if there is only one.
+    /// The provider's name or issuer. Optional if there is only one provider.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<String>,
     /// The org role that new members get, by id or name.
     pub org_role: String,
 }
 
-/// What to enter at the provider.
+/// The SCIM credentials to enter at the provider.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ScimToken {
     /// The base URL.
     pub url: String,
-    /// The bearer token. It's shown only once.
+    /// The bearer token, which is shown only once.
     pub secret: String,
 }

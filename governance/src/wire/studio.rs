@@ -1,7 +1,7 @@
-//! What the policy editor's preview needs to know of an organization, small enough for a browser.
+//! The organization data that the policy editor's preview needs, in a form small enough for a browser.
 //!
-//! The preview runs in the browser on the very code that decides, so it needs the facts that decide:
-//! who is who, and in which zone. Two thousand members are some 200 kB before compression.
+//! The preview runs the real decision code in the browser, so it needs the roster and the time zone. Two thousand
+//! members take about 200 kB before compression.
 
 use crate::action::{Actions, CustomAction, Definition};
 use crate::ids::{MemberId, OrgRoleId, TeamId};
@@ -16,37 +16,37 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// For how long ahead the browser knows local times: the preview looks a week ahead, and a page may
-/// stay open for some weeks.
+/// The number of weeks of local times sent to the browser. The preview looks a week ahead, and a page can stay open for
+/// several weeks.
 const WEEKS: u32 = 6;
 
-/// The facts of one organization, as of one instant.
+/// A snapshot of one organization's facts for the policy editor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StudioFacts {
     members: Vec<MemberFact>,
     teams: Vec<(TeamId, String)>,
     roles: Vec<(OrgRoleId, String, BTreeSet<Permission>)>,
-    /// The organization's own actions.
+    /// The organization's custom actions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     actions: Vec<Definition>,
-    /// The names that environments have here.
+    /// The environment names used in the organization.
     pub environments: BTreeSet<String>,
-    /// The labels that environments and clusters have here: "tier: critical".
+    /// The labels used on environments and clusters, such as "tier: critical".
     #[serde(default)]
     pub labels: BTreeSet<String>,
-    /// The organization's zone.
+    /// The organization's time zone.
     pub zone: Tz,
-    /// Local times of the coming weeks.
+    /// The local times of the coming weeks.
     pub clocks: ZoneTable,
-    /// The server's time, to the millisecond. A browser reads a number with less code than a date.
+    /// The server's time, to the millisecond. Parsing a number needs less browser code than parsing a date.
     #[serde(with = "chrono::serde::ts_milliseconds")]
     pub now: Timestamp,
-    /// The member who edits, and who is the first member of new teams.
+    /// The member who edits the policy, and becomes the first member of new teams.
     #[serde(default)]
     reader: Option<MemberId>,
 }
 
-/// A member; teams and roles as places in their lists.
+/// A member, with teams and roles as indexes into the lists of [`StudioFacts`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct MemberFact {
     id: MemberId,
@@ -61,7 +61,7 @@ struct MemberFact {
 }
 
 impl StudioFacts {
-    /// Picks what the preview needs.
+    /// Extracts the data that the preview needs.
     pub fn of(facts: &Facts, now: Timestamp) -> Self {
         let roster = &facts.roster;
         let teams: Vec<_> = roster.teams().map(|team| (team.id, team.name.clone())).collect();
@@ -92,23 +92,24 @@ impl StudioFacts {
         }
     }
 
-    /// The same for this member.
+    /// Sets the member who edits the policy.
     #[must_use]
     pub fn read_by(self, reader: MemberId) -> Self {
         Self { reader: Some(reader), ..self }
     }
 
-    /// Who is who once these teams are created, each with the reader as its first member. Teams that exist stay as they are.
+    /// Returns the roster with these teams added, each with the editing member as its first member. Existing teams stay
+    /// unchanged.
     pub fn roster_with(&self, new_teams: &[String]) -> Roster {
         with_teams(self.roster(), new_teams, self.reader)
     }
 
-    /// What can be requested.
+    /// Returns the actions that can be requested.
     pub fn actions(&self) -> Actions {
         actions_with(&self.actions)
     }
 
-    /// Who is who.
+    /// Rebuilds the roster.
     pub fn roster(&self) -> Roster {
         let member = |fact: &MemberFact| Member {
             id: fact.id,
@@ -118,7 +119,7 @@ impl StudioFacts {
             teams: fact.teams.iter().filter_map(|place| self.teams.get(*place)).map(|team| team.0).collect(),
             roles: fact.roles.iter().filter_map(|place| self.roles.get(*place)).map(|role| role.0).collect(),
         };
-        // Whether a role is built in decides nothing that the preview shows.
+        // The preview doesn't depend on whether a role is built in.
         let role = |(id, name, permissions): &(OrgRoleId, String, BTreeSet<Permission>)| OrgRole {
             id: *id,
             name: name.clone(),
@@ -133,21 +134,20 @@ impl StudioFacts {
     }
 }
 
-/// The preview that a browser draws from [`StudioFacts`], drawn from the facts themselves. It copies the members only if
-/// one of `new_teams` doesn't exist yet.
+/// Computes on the server the same preview that a browser computes from [`StudioFacts`]. Copies the members only if one
+/// of `new_teams` doesn't exist yet.
 pub fn draft(facts: &Facts, reader: MemberId, body: &PolicyBody, new_teams: &[String], now: Timestamp) -> Draft {
-    // A browser knows no delegations and no archived actions.
+    // The browser has no delegations and no archived actions.
     let roster = with_teams(facts.roster.clone().with_delegations(Vec::new()), new_teams, Some(reader));
     Draft::of(body, &roster, &actions_with(&own_actions(facts)), facts.settings.timezone, now)
 }
 
-/// The organization's own actions that aren't archived.
+/// Returns the organization's custom actions that aren't archived.
 fn own_actions(facts: &Facts) -> Vec<Definition> {
     let all = facts.directory.actions().all();
     all.filter(|definition| Definition::of_built_in(definition.action).is_none()).cloned().collect()
 }
 
-/// The built-in actions and these.
 fn actions_with(own: &[Definition]) -> Actions {
     let custom = |definition: &Definition| CustomAction {
         definition: definition.clone(),
@@ -157,7 +157,7 @@ fn actions_with(own: &[Definition]) -> Actions {
     Actions::new(own.iter().map(custom))
 }
 
-/// The roster with those of these teams that it lacks, each with one member.
+/// Adds those of `new_teams` that don't exist yet, each with `first_member` as its only member.
 fn with_teams(roster: Roster, new_teams: &[String], first_member: Option<MemberId>) -> Roster {
     let missing = new_teams.iter().filter(|name| roster.find_team(name).is_none()).enumerate();
     let missing: Vec<Team> = missing

@@ -1,5 +1,5 @@
-//! YAML and JSON files that people write: read with the line, the column and the field of whatever cannot be
-//! accepted, and written so that every tool reads the same.
+//! Reads and writes YAML and JSON files that people edit. Errors include the line, column and field. The output means
+//! the same to every YAML parser.
 
 mod node;
 mod path;

@@ -1,5 +1,5 @@
-//! Values of a document on their way into types. What a person means is read where only one thing can be meant;
-//! otherwise the error says what to write.
+//! A lenient serde deserializer for YAML trees. It converts a value if its meaning is unambiguous. Otherwise, the error
+//! says what to write.
 
 use super::path::{Path, Spot};
 use super::tree::{Entry, Kind, Scalar, Tree, entries};
@@ -9,7 +9,7 @@ use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAcces
 use serde::forward_to_deserialize_any;
 use std::collections::BTreeSet;
 
-/// A value with its place.
+/// A value and its path in the document.
 pub(super) struct Node<'t> {
     pub tree: &'t Tree,
     pub field: Path,
@@ -17,7 +17,7 @@ pub(super) struct Node<'t> {
 }
 
 impl<'t> Node<'t> {
-    /// A whole document.
+    /// Returns the root node of a document.
     pub(super) fn document(tree: &'t Tree) -> Self {
         Self { tree, field: Path::default(), written: Path::default() }
     }
@@ -26,13 +26,13 @@ impl<'t> Node<'t> {
         Place { field: self.field.clone(), written: self.written.clone(), spot: Spot::Value }
     }
 
-    /// What `read` makes of the value, with this place for its error.
+    /// Runs `read` on the node, and attaches the node's location to any error.
     fn read<T>(self, read: impl FnOnce(Self) -> Result<T, Wrong>) -> Result<T, Wrong> {
         let place = self.place();
         read(self).map_err(|wrong| wrong.at(|| place))
     }
 
-    /// The value as a type. What refuses it after it was read has its place, too.
+    /// Deserializes the value. Errors from validation after parsing get the node's location, too.
     fn read_as<'de, S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value, Wrong> {
         self.read(|node| seed.deserialize(node))
     }
@@ -46,7 +46,7 @@ impl<'t> Node<'t> {
         })
     }
 
-    /// That this is something else than what was wanted.
+    /// Builds the error for a value of the wrong type.
     fn unfit<'de, V: Visitor<'de>>(&self, visitor: &V) -> Wrong {
         let found = match self.tree {
             Tree::Scalar(scalar) => Unexpected::Str(&scalar.text),
@@ -111,7 +111,7 @@ impl<'de> Deserializer<'de> for Node<'_> {
     }
 
     fn deserialize_newtype_struct<V: Visitor<'de>>(self, name: &'static str, visitor: V) -> Result<V::Value, Wrong> {
-        // Asked for anything, this would give the value `1.10` as a number.
+        // `deserialize_any` would turn the label value `1.10` into a number.
         match self.tree {
             _ if name != LabelValues::NAME => visitor.visit_newtype_struct(self),
             Tree::Map(_) => Err(Wrong::new(t!(yaml.label_is_mapping)).at(|| self.place())),
@@ -181,10 +181,10 @@ impl<'de> Deserializer<'de> for Node<'_> {
     }
 }
 
-/// The items of a list.
+/// Iterates over the items of a list for serde.
 struct Items<'a, 't> {
     items: std::iter::Enumerate<std::slice::Iter<'a, Tree>>,
-    /// The list.
+    /// The list's own node.
     node: &'a Node<'t>,
 }
 
@@ -201,12 +201,12 @@ impl<'de> SeqAccess<'de> for Items<'_, '_> {
     }
 }
 
-/// The entries of a mapping.
+/// Iterates over the entries of a mapping for serde.
 struct Entries<'t> {
     entries: std::vec::IntoIter<Entry<'t>>,
-    /// The keys that were read.
+    /// The keys read so far, to detect duplicates.
     keys: BTreeSet<&'t str>,
-    /// The entry whose key was read.
+    /// The entry whose key was just read and whose value comes next.
     value: Option<Entry<'t>>,
     field: Path,
 }

@@ -1,7 +1,7 @@
-//! Where something stands in a document, and on which line that is.
+//! Paths to values in a YAML document, and their line and column.
 //!
-//! The YAML reader tells a line only with an error. So a path is looked up by reading the document
-//! once more and failing on purpose where the path ends.
+//! The YAML parser reports positions only in errors. So a path is located by parsing the document again and failing on
+//! purpose at the path's end.
 
 use super::read::{documents_of, unmarked};
 use super::tree::{Tree, entries};
@@ -9,40 +9,38 @@ use serde::Deserialize;
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::fmt;
 
-/// One step down into a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Step {
     Key(String),
     Index(usize),
 }
 
-/// The way from the top of a document to a value.
+/// The path from a document's root to a value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Path(Vec<Step>);
 
 impl Path {
-    /// The entry of a mapping at the top.
+    /// Returns the path of a top-level key.
     pub(crate) fn of(key: &str) -> Self {
         Self::default().key(key)
     }
 
-    /// The entry of a mapping here.
+    /// Appends a mapping key.
     pub(crate) fn key(&self, key: &str) -> Self {
         self.step(Step::Key(key.to_owned()))
     }
 
-    /// The element of a list here.
+    /// Appends a list index.
     pub(crate) fn index(&self, index: usize) -> Self {
         self.step(Step::Index(index))
     }
 
-    /// A field here, named with dots as [`crate::FieldError`] does.
+    /// Appends a dotted field name, in the format of [`crate::FieldError`].
     pub(crate) fn field(&self, dotted: &str) -> Self {
         Self::parse(dotted).0.into_iter().fold(self.clone(), |path, step| path.step(step))
     }
 
-    /// The path of a written form, such as `policies[2].quorum.requiredTeamIds`. A part that cannot be
-    /// read ends it.
+    /// Parses a path such as `policies[2].quorum.requiredTeamIds`. Stops at the first invalid part.
     pub(crate) fn parse(text: &str) -> Self {
         let mut path = Self::default();
         for part in text.split('.').filter(|part| !part.is_empty()) {
@@ -56,7 +54,7 @@ impl Path {
         path
     }
 
-    /// The name of the field, where it ends with one.
+    /// Returns the last segment if it's a key.
     pub(super) fn last_key(&self) -> Option<&str> {
         match self.0.last() {
             Some(Step::Key(key)) => Some(key),
@@ -64,8 +62,8 @@ impl Path {
         }
     }
 
-    /// The value at this path, if there is one, and where it was written: within another mapping, where a merge key brings
-    /// it here.
+    /// Returns the path at which the value is written in the source, and the value if it exists. The source path
+    /// differs if a merge key brings the value in from another mapping.
     fn written<'t>(&self, tree: &'t Tree) -> (Self, Option<&'t Tree>) {
         let (mut here, mut at) = (Some(tree), Self::default());
         for step in &self.0 {
@@ -101,24 +99,24 @@ impl fmt::Display for Path {
     }
 }
 
-/// What of an entry is looked for.
+/// The part of a mapping entry to locate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Spot {
     Value,
-    /// Its key, behind so many others of the same name in the mapping.
+    /// The key, after skipping this many earlier keys of the same name.
     Key(usize),
 }
 
-/// The line and column, both from 1, at which the value at a path of a document (from 1) begins.
-/// A value that is absent is looked for in vain, and the place is that of what should hold it.
+/// Returns the line and column at which the value at `path` begins. Lines, columns and documents count from 1. For a
+/// missing value, returns the position of its container.
 pub(crate) fn locate(text: &str, document: usize, path: &Path) -> (usize, usize) {
     locate_item(text, document, path, None)
 }
 
-/// The same. Where a list stands there that holds this text, the place is that of the text.
+/// Like [`locate`], but if the value is a list that contains `item`, returns the position of that item.
 pub(super) fn locate_item(text: &str, document: usize, path: &Path, item: Option<&str>) -> (usize, usize) {
     let text = unmarked(text);
-    // Otherwise the path is the way as it was written, and the document needs no reading for that.
+    // Without an item or merge keys, the path is already the source path, so the tree isn't needed.
     let winding = item.is_some() || text.contains("<<");
     let tree = winding.then(|| documents_of(text).nth(document.saturating_sub(1))).flatten();
     let written = tree.and_then(|document| Tree::deserialize(document).ok()).map(|tree| {
@@ -131,7 +129,7 @@ pub(super) fn locate_item(text: &str, document: usize, path: &Path, item: Option
     find(text, document, written.as_ref().unwrap_or(path), Spot::Value)
 }
 
-/// The same for a place as it was written, in a text without a byte order mark.
+/// Like [`locate`], for a source path in a text without a byte order mark.
 pub(super) fn find(text: &str, document: usize, written: &Path, spot: Spot) -> (usize, usize) {
     documents_of(text)
         .nth(document.saturating_sub(1))
@@ -140,7 +138,7 @@ pub(super) fn find(text: &str, document: usize, written: &Path, spot: Spot) -> (
         .map_or((1, 1), |location| (location.line(), location.column()))
 }
 
-/// Goes along the steps and always fails: where they end, or where they cannot be followed.
+/// A deserializer seed that follows a path and always fails, either at the path's end or at a missing segment.
 struct Seek<'a> {
     steps: &'a [Step],
     spot: Spot,
@@ -152,7 +150,7 @@ impl<'de> DeserializeSeed<'de> for Seek<'_> {
         match self.steps.first() {
             Some(Step::Key(_)) => deserializer.deserialize_map(self),
             Some(Step::Index(_)) => deserializer.deserialize_seq(self),
-            // Fails for every value, since the visitor takes none.
+            // Fails for every value, because the visitor accepts none.
             None => deserializer.deserialize_any(Here),
         }
     }
@@ -194,10 +192,10 @@ impl<'de> Visitor<'de> for Seek<'_> {
     }
 }
 
-/// Reads a key: whether it is the one. Fails at the one that is looked for itself.
+/// Reads a key and returns whether it matches. If the key itself is being located, fails at that key.
 struct Named<'a> {
     wanted: &'a str,
-    /// How many of the name come before the one that is looked for.
+    /// The number of keys of the same name to skip before failing. `None` when locating a value.
     before: &'a mut Option<usize>,
 }
 
@@ -228,6 +226,7 @@ impl Visitor<'_> for Named<'_> {
     }
 }
 
+/// A visitor that rejects every value, so that the parser reports the value's position.
 struct Here;
 
 impl<'de> Visitor<'de> for Here {

@@ -1,4 +1,4 @@
-//! From text to documents, or to the place at which something in them cannot be accepted.
+//! Parses YAML text into typed documents, and reports errors with their positions.
 
 use super::node::Node;
 use super::path::{Path, find};
@@ -8,24 +8,25 @@ use super::wrong::Wrong;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-/// The parser's time grows with the square of the open brackets. The limit is generous, because those in texts count, too.
+/// Parsing time is quadratic in the number of open brackets. The limit is generous, because brackets in strings count,
+/// too.
 const MAX_OPEN_BRACKETS: usize = 1_000;
 
-/// A document of a text.
+/// A parsed YAML document.
 pub(crate) struct Document<T> {
-    /// From 1.
+    /// The document's number in the file, counting from 1.
     pub number: usize,
     pub value: T,
-    /// What the value was made from.
+    /// The tree that `value` was deserialized from.
     pub tree: Tree,
 }
 
-/// The documents of a text. Empty ones are passed over; where all are, `empty` is what is wrong.
+/// Parses all documents in `text`, skipping empty ones. Fails with `empty_message` if all are empty.
 pub(crate) fn documents<T: DeserializeOwned>(text: &str, empty: &str) -> Result<Vec<Document<T>>, Problem> {
     let text = unmarked(text);
     check_depth(text)?;
     let mut documents = Vec::new();
-    // After a syntax error the reader cannot find the next document, so the first error ends it.
+    // The parser can't find the next document after a syntax error, so stop at the first error.
     for (number, (shape, texts)) in (1..).zip(documents_of(text).zip(documents_of(text))) {
         let mut tree = Tree::deserialize(shape).map_err(|error| unreadable(text, number, &error))?;
         if tree.is_nothing() {
@@ -44,7 +45,7 @@ pub(crate) fn documents<T: DeserializeOwned>(text: &str, empty: &str) -> Result<
 fn check_depth(text: &str) -> Result<(), Problem> {
     let mut open = 0_usize;
     for (line, written) in (1..).zip(text.lines()) {
-        // A bracket in a quoted item closes nothing.
+        // Brackets inside a quoted item are ignored.
         let (mut quote, mut previous) = (None, ' ');
         for (column, character) in (1..).zip(written.chars()).filter(|(_, character)| *character != ' ') {
             match (character, std::mem::replace(&mut previous, character)) {
@@ -64,12 +65,12 @@ fn check_depth(text: &str) -> Result<(), Problem> {
     Ok(())
 }
 
-/// The text without the byte order mark with which some editors begin a file.
+/// Removes the byte order mark that some editors put at the start of a file.
 pub(super) fn unmarked(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-/// The documents for the library.
+/// Returns the YAML library's iterator over the documents in `text`.
 pub(super) fn documents_of(text: &str) -> yaml_serde::Deserializer<'_> {
     yaml_serde::Deserializer::from_str(text)
 }
@@ -82,7 +83,7 @@ fn refused(text: &str, document: usize, wrong: Wrong) -> Problem {
     no_break_space(text, document, line).unwrap_or(problem)
 }
 
-/// What the library says of a text that it cannot read, and what people can do.
+/// Pairs of a phrase in the parser's error message and the advice to show instead.
 const ADVICE: [(&str, &str); 7] = [
     ("mapping values are not allowed", t!(yaml.colon_out_of_place)),
     ("did not find expected key", t!(yaml.line_does_not_fit)),
@@ -93,7 +94,7 @@ const ADVICE: [(&str, &str); 7] = [
     ("invalid type", t!(yaml.key_not_text)),
 ];
 
-/// What the library cannot read, with what to write instead where that is known.
+/// Converts a syntax error to a problem, with advice if there is any for this error.
 fn unreadable(text: &str, document: usize, error: &yaml_serde::Error) -> Problem {
     let (line, column) = error.location().map_or((1, 1), |location| (location.line(), location.column()));
     if let Some(problem) = no_break_space(text, document, line) {
@@ -110,15 +111,15 @@ fn unreadable(text: &str, document: usize, error: &yaml_serde::Error) -> Problem
         }
         _ => {
             let advice = ADVICE.iter().find(|(theirs, _)| says.contains(theirs)).map(|(_, ours)| (*ours).to_owned());
-            // "found a duplicate directive at line 3 column 2, while parsing a block mapping at …"
+            // Strip the position from messages like "found a duplicate directive at line 3 column 2, while parsing …".
             advice.unwrap_or_else(|| says.split(" at line ").next().unwrap_or_default().to_owned())
         }
     };
     Problem { document, line, column, field: String::new(), message }
 }
 
-/// Text copied from a page can have a no-break space behind a key, which is no space to YAML. It is looked for where
-/// reading failed and on the line before.
+/// Looks for a no-break space after a key, on the failing line and the one before it. Text copied from a web page can
+/// contain one, and YAML doesn't treat it as a space.
 fn no_break_space(text: &str, document: usize, line: usize) -> Option<Problem> {
     [line, line.saturating_sub(1)].into_iter().find_map(|line| {
         let written = text.lines().nth(line.checked_sub(1)?)?;

@@ -1,11 +1,11 @@
-//! What people mean by a scalar where something else than a text is wanted.
+//! Lenient conversions of scalars to booleans, integers and lists.
 
 use super::tree::{Kind, Scalar};
 use crate::action::Definition;
 use crate::people::typed_list;
 use crate::policy::Weekday;
 
-/// What a text means as a boolean, in the words of YAML 1.1 as well.
+/// Parses a boolean, including the YAML 1.1 spellings such as `yes` and `off`.
 pub(crate) fn truth(text: &str) -> Option<bool> {
     match text.trim().to_lowercase().as_str() {
         "true" | "yes" | "on" | "y" => Some(true),
@@ -15,13 +15,12 @@ pub(crate) fn truth(text: &str) -> Option<bool> {
 }
 
 impl Scalar {
-    /// The boolean that is meant.
     pub(super) fn truth(&self) -> Result<bool, String> {
         let meant = if let Kind::Truth(value) = self.kind { Some(value) } else { truth(&self.text) };
         meant.ok_or_else(|| t!(yaml.must_be_boolean, found = self.instead()))
     }
 
-    /// The whole number that is meant in a field, if only one can be.
+    /// Converts the scalar to an integer if that's unambiguous. `field` selects the wording of the error.
     pub(super) fn whole(&self, field: &str) -> Result<i64, String> {
         let text = self.text.trim();
         let decimal = text.parse::<i64>().ok();
@@ -48,10 +47,10 @@ impl Scalar {
         if self.text.trim().is_empty() { String::new() } else { t!(yaml.found_text, text = self.text.trim()) }
     }
 
-    /// The texts that are meant where a list is wanted: one, or several between commas where that is certain.
+    /// Converts the scalar to a list: a single item, or several comma-separated ones if splitting is unambiguous.
     pub(super) fn several(&self) -> Result<Vec<String>, String> {
         let text = self.text.trim();
-        // A mail program's list can have commas in its names.
+        // An address list copied from an email client can have commas inside names.
         let people = typed_list(text);
         if text.contains('<') && people.iter().all(|person| person.contains('@')) {
             return Ok(people);
@@ -69,7 +68,7 @@ impl Scalar {
     }
 }
 
-/// What a field holds that wants a whole number.
+/// Describes the number that an integer field expects, for error messages.
 fn wanted(field: &str) -> &'static str {
     match field {
         "startHour" => t!(yaml.kind_start_hour),
@@ -78,7 +77,7 @@ fn wanted(field: &str) -> &'static str {
     }
 }
 
-/// What to write for a full hour that was written as on a clock: 22:00, 9h.
+/// Suggests the right spelling for a full hour written as a clock time, such as 22:00 or 9h.
 fn hour(field: &str, text: &str) -> String {
     let hour =
         text.strip_suffix(":00").or_else(|| text.strip_suffix('h')).and_then(|hour| hour.trim().parse::<u8>().ok());

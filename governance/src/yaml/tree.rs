@@ -1,7 +1,7 @@
-//! A document as it was written: every text letter by letter, and where each value stands.
+//! A YAML document as a tree that keeps the exact source text of every scalar.
 //!
-//! The library types what it reads and forgets the letters (`1.10` becomes 1.1), so a document is read twice: for its
-//! shape, then for its texts.
+//! The YAML library converts scalars and loses their spelling (`1.10` becomes 1.1). So a document is parsed twice:
+//! first for its structure, then for the scalars' text.
 
 use super::path::Path;
 use crate::names;
@@ -13,16 +13,16 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::fmt;
 
-/// A value of a document.
+/// A YAML value.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Tree {
     Scalar(Scalar),
     List(Vec<Tree>),
-    /// In the order of the file. A key can stand twice, and merge keys (`<<`) stand as written.
+    /// The entries in file order. Keys can repeat, and merge keys (`<<`) aren't resolved.
     Map(Vec<(String, Tree)>),
 }
 
-/// A value without parts.
+/// A scalar's source text and type.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Scalar {
     /// The text, without its quotes.
@@ -30,10 +30,10 @@ pub(crate) struct Scalar {
     pub kind: Kind,
 }
 
-/// What YAML 1.2 takes a scalar for.
+/// The type of a scalar according to YAML 1.2.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) enum Kind {
-    /// Nothing at all, `~` or `null`.
+    /// An empty value, `~` or `null`.
     #[default]
     Nothing,
     Truth(bool),
@@ -42,44 +42,43 @@ pub(crate) enum Kind {
     Text,
 }
 
-/// An entry of a mapping, merged ones included.
+/// An entry of a mapping, which can come from a merge key.
 pub(super) struct Entry<'t> {
     pub key: &'t str,
     pub value: &'t Tree,
-    /// Where it was written, which differs from where it counts for a merged one.
+    /// The path at which the entry is written. For a merged entry, this differs from its effective path.
     pub written: Path,
 }
 
-/// The key that adds the entries of other mappings.
+/// The key that merges in the entries of other mappings.
 const MERGE: &str = "<<";
 
 impl Tree {
-    /// Whether nothing stands there.
     pub(crate) fn is_nothing(&self) -> bool {
         matches!(self, Self::Scalar(Scalar { kind: Kind::Nothing, .. }))
     }
 
-    /// The value of a key, where this is a mapping that has it.
+    /// Returns the value for `key`, if this is a mapping that contains it.
     pub(crate) fn get(&self, key: &str) -> Option<&Self> {
         let Self::Map(own) = self else { return None };
         entries(own, &Path::default()).into_iter().find(|entry| entry.key == key).map(|entry| entry.value)
     }
 
-    /// Where a text stands in a list.
+    /// Returns the index of `text`, if this is a list that contains it.
     pub(super) fn position(&self, wanted: &str) -> Option<usize> {
         let Self::List(items) = self else { return None };
         let same = |item: &Self| matches!(item, Self::Scalar(scalar) if names::same(&scalar.text, wanted));
         items.iter().position(same)
     }
 
-    /// Reads the texts of a document that this was made from.
+    /// Fills in the scalars' source text from the document that this tree was parsed from.
     pub(super) fn read_texts<'de, D: Deserializer<'de>>(&mut self, document: D) -> Result<(), D::Error> {
         Texts(self).deserialize(document)
     }
 }
 
-/// The entries of a mapping that stands at a path. Its own come first; of those that merge keys add, the first of a name
-/// counts.
+/// Returns the entries of the mapping at path `at`, with merge keys resolved. The mapping's own entries come first.
+/// Among merged entries with the same key, the first one wins.
 pub(super) fn entries<'t>(own: &'t [(String, Tree)], at: &Path) -> Vec<Entry<'t>> {
     let (others, plain): (Vec<_>, Vec<_>) = own.iter().partition(|(key, value)| key == MERGE && merges(value));
     let entry = |(key, value): &'t (String, Tree)| Entry { key, value, written: at.key(key) };
@@ -99,7 +98,7 @@ pub(super) fn entries<'t>(own: &'t [(String, Tree)], at: &Path) -> Vec<Entry<'t>
     all
 }
 
-/// Whether a merge key can add this. Anything else is told as an unknown key.
+/// Returns whether a merge key can merge this value. For any other value, `<<` is reported as an unknown key.
 fn merges(value: &Tree) -> bool {
     match value {
         Tree::Map(_) => true,
@@ -108,7 +107,7 @@ fn merges(value: &Tree) -> bool {
     }
 }
 
-/// The memory that a document can take once its aliases are expanded.
+/// The maximum memory for a document after its aliases are expanded.
 const MAX_EXPANDED_BYTES: usize = 128 * 1024 * 1024;
 
 impl<'de> Deserialize<'de> for Tree {
@@ -117,8 +116,8 @@ impl<'de> Deserialize<'de> for Tree {
     }
 }
 
-/// Reads the shape. Texts that are no [`Kind::Text`] stay empty. It holds the bytes that the tree can still take, because
-/// aliases can repeat a large value many times.
+/// Reads a document's structure, and leaves the text of scalars other than [`ScalarKind::Text`] empty. Holds the
+/// remaining memory budget in bytes, because aliases can repeat a large value many times.
 #[derive(Clone, Copy)]
 struct Shape<'a>(&'a Cell<usize>);
 
@@ -202,14 +201,14 @@ impl<'de> Visitor<'de> for Shape<'_> {
         Ok(Tree::Map(entries))
     }
 
-    /// A tag of the file's own means nothing here.
+    /// Ignores custom tags.
     fn visit_enum<A: EnumAccess<'de>>(self, tagged: A) -> Result<Tree, A::Error> {
         let (IgnoredAny, value) = tagged.variant()?;
         value.newtype_variant_seed(self)
     }
 }
 
-/// Reads the texts into a tree of the same shape.
+/// Reads the scalars' source text into a tree of the same structure.
 struct Texts<'t>(&'t mut Tree);
 
 impl<'de> DeserializeSeed<'de> for Texts<'_> {

@@ -1,15 +1,15 @@
-//! Writing YAML that says the same in every version of it.
+//! Writes YAML that means the same in YAML 1.1 and 1.2.
 //!
-//! YAML 1.1 (PyYAML, Ruby, yaml.v2 of Go) reads more bare texts as something else than YAML 1.2 does: `NO` is false there,
-//! `12:30:45` a number and `<<` an instruction. Such texts get quotes.
+//! YAML 1.1 parsers (PyYAML, Ruby, Go's yaml.v2) treat more unquoted strings as other types than YAML 1.2 does: `NO` is
+//! false, `12:30:45` is a number, and `<<` is a merge key. Such strings are quoted.
 
 use serde::Serialize;
 use yaml_serde::Value;
 
-/// The value as YAML. `value` must hold texts, numbers, lists and structs only, which always have a YAML form.
+/// Serializes `value` as YAML. `value` must contain only strings, numbers, lists and structs, which always serialize.
 pub(crate) fn write(value: &impl Serialize) -> String {
     let plain = yaml_serde::to_string(value).unwrap_or_default();
-    // The library decides alone what gets quotes, so a letter that stands nowhere else takes their place first.
+    // The library has no option to force quotes, so an unused character serves as a placeholder for them.
     let mark = ('\u{e000}'..='\u{f8ff}').find(|letter| !plain.contains(*letter));
     let (Some(mark), Ok(mut value)) = (mark, yaml_serde::to_value(value)) else { return plain };
     if !quote(&mut value, mark) {
@@ -18,18 +18,18 @@ pub(crate) fn write(value: &impl Serialize) -> String {
     yaml_serde::to_string(&value).map_or(plain, |marked| marked.replace(mark, "'"))
 }
 
-/// Puts marks around the texts that need quotes and would get none. Whether there are any.
+/// Wraps `mark` around strings that need quotes but wouldn't get any. Returns whether it changed any string.
 fn quote(value: &mut Value, mark: char) -> bool {
     match value {
         Value::String(text) if is_ambiguous(text) && is_written_bare(text) => {
             *text = format!("{mark}{}{mark}", text.replace('\'', "''"));
             true
         }
-        // Each of them, so not `any`, which ends at the first.
+        // Every item must be visited, and `any` would stop at the first match.
         Value::Sequence(items) => items.iter_mut().filter_map(|item| quote(item, mark).then_some(())).count() > 0,
         Value::Mapping(entries) => {
             let mut any = false;
-            // People choose some of the keys, too: those of labels.
+            // Keys need quoting too, because users choose the keys of labels.
             let quoted = std::mem::take(entries).into_iter().map(|(mut key, mut entry)| {
                 any |= quote(&mut key, mark);
                 any |= quote(&mut entry, mark);
@@ -46,18 +46,18 @@ fn is_written_bare(text: &str) -> bool {
     yaml_serde::to_string(&[text]).is_ok_and(|written| written.trim_end_matches('\n') == format!("- {text}"))
 }
 
-/// What some reader takes for a boolean, for nothing, for a number or for an instruction, in any case.
+/// Words that some YAML parser reads as a boolean, null, a number or a directive, in upper or lower case.
 const WORDS: [&str; 16] =
     ["y", "n", "yes", "no", "on", "off", "true", "false", "null", "~", "<<", "=", ".nan", ".inf", "+.inf", "-.inf"];
 
-/// Whether a reader can take a bare text for something else. Quotes where none are needed do no harm.
+/// Returns whether some parser could read the unquoted string as another type. False positives are harmless.
 fn is_ambiguous(text: &str) -> bool {
     let text = text.to_lowercase();
-    // Ruby makes a symbol of `:name`.
+    // Ruby parses `:name` as a symbol.
     WORDS.contains(&text.as_str()) || text.starts_with(':') || is_number(&text)
 }
 
-/// Whether a text in lower case can be a number, a time or a day.
+/// Returns whether a lower-case string could be read as a number, a time or a date.
 fn is_number(text: &str) -> bool {
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     if ["0x", "0o", "0b"].iter().any(|radix| unsigned.starts_with(radix)) {
@@ -73,7 +73,7 @@ fn is_number(text: &str) -> bool {
 mod tests {
     use super::*;
 
-    /// Each is something else than a text to a reader of YAML 1.1 where it stands bare.
+    /// Strings that a YAML 1.1 parser reads as another type if they're unquoted.
     const READ_OTHERWISE: &str = "\
         y Y n N yes Yes YES no No NO on On ON off Off OFF true True TRUE false False FALSE ~ null Null NULL << = \
         0 7 010 08 -1 +1 1_000 1,000 0b1 0b1010_0111 0o7 0x1F 0xff_ff 12:30:45 190:20:30 1:30 -3:25 \

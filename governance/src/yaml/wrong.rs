@@ -1,18 +1,18 @@
-//! Why a value can't be accepted, in words for people, with the place where it stands.
+//! The error for an invalid value in a YAML document, with a readable message and a location.
 
 use super::path::{Path, Spot};
 use serde::de::{Error, Expected, Unexpected};
 use std::fmt;
 
-/// What is wrong with a value of a document.
+/// A deserialization error for one value of a document.
 #[derive(Debug)]
 pub(super) struct Wrong {
     pub message: String,
-    /// Known once the value is known to which it belongs.
+    /// `None` until the error reaches the node that it belongs to.
     pub place: Option<Place>,
 }
 
-/// Where something counts, and where it was written: merge keys make a difference.
+/// The location of a value: its effective path, and its path in the source. Merge keys make the two differ.
 #[derive(Clone, Debug)]
 pub(super) struct Place {
     pub field: Path,
@@ -25,7 +25,7 @@ impl Wrong {
         Self { message: message.into(), place: None }
     }
 
-    /// The same at this place, unless a place within it is known.
+    /// Sets the location, unless a more specific one is already set.
     pub(super) fn at(mut self, place: impl FnOnce() -> Place) -> Self {
         self.place.get_or_insert_with(place);
         self
@@ -40,7 +40,7 @@ impl fmt::Display for Wrong {
 
 impl std::error::Error for Wrong {}
 
-/// What types call a value that they want, and what people do.
+/// Pairs of serde's name for an expected type and the name to show to users.
 const KINDS: [(&str, &str); 4] = [
     ("a string", t!(yaml.kind_text)),
     ("a sequence", t!(yaml.kind_list)),

@@ -1,14 +1,14 @@
-//! What to answer where no zone has the name that was given.
+//! The error for an unknown time zone name, with a suggested correction.
 
 use super::Tz;
 use crate::names;
 use std::fmt::{self, Display};
 use strsim::osa_distance;
 
-/// No name of a zone is nearly as long, in bytes.
+/// Longer input gets no suggestion. Real zone names are much shorter.
 const LONGEST: usize = 64;
 
-/// No time zone has this name. As text it says so, with the name that was probably meant.
+/// The error for an unknown time zone name. Its message suggests the name that was probably meant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownZone(String);
 
@@ -38,22 +38,23 @@ impl Display for UnknownZone {
     }
 }
 
-/// The `+3` of `GMT+3`, `UTC +03:00` and `+3`.
+/// Extracts the `+3` from `GMT+3`, `UTC +03:00` or `+3`.
 fn distance(text: &str) -> Option<String> {
     let text = text.to_ascii_uppercase().replace(' ', "");
     let hours = text.strip_prefix("UTC").or_else(|| text.strip_prefix("GMT")).unwrap_or(&text);
     hours.starts_with(['+', '-']).then(|| hours.strip_suffix(":00").unwrap_or(hours).to_owned())
 }
 
-/// The zone that is always so many hours ahead of UTC. Its name has the opposite sign, so the answer says what it is.
+/// Suggests the zone with a fixed offset of this many hours. Its name has the opposite sign, so the suggestion explains
+/// it.
 fn fixed(hours: &str) -> Option<String> {
     let hours: i8 = hours.parse().ok().filter(|hours| (-12..=14).contains(hours) && *hours != 0)?;
     let (zone, count) = (format!("Etc/GMT{:+}", -hours), hours.abs());
     Some(if hours > 0 { t!(time.zone_ahead, zone, count) } else { t!(time.zone_behind, zone, count) })
 }
 
-/// The zone whose city is written most like the text, or like its last part; none where more than every fourth letter
-/// differs. Of several, the one whose whole name is more alike.
+/// Returns the zone whose city is most similar to the last part of `text`, or `None` if more than a quarter of the
+/// letters differ. Ties go to the zone whose full name is most similar.
 fn nearest(text: &str) -> Option<Tz> {
     if text.len() > LONGEST {
         return None;
@@ -66,7 +67,7 @@ fn nearest(text: &str) -> Option<Tz> {
         let whole = if city == text { 0 } else { osa_distance(&text, &name) };
         (osa_distance(city, last(&name)), whole)
     };
-    // From the end: Europe/Istanbul stands after Asia/Istanbul, and US/Eastern after Canada/Eastern.
+    // Search in reverse, so that ties prefer Europe/Istanbul to Asia/Istanbul, and US/Eastern to Canada/Eastern.
     let zone = Tz::all().rev().min_by_key(unlike)?;
     (unlike(&zone).0 <= most).then_some(zone)
 }

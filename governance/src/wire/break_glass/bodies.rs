@@ -1,4 +1,4 @@
-//! What the doors take.
+//! Request bodies for starting, revoking and reviewing break-glass sessions.
 
 use super::ScopeBody;
 use chrono::NaiveDate;
@@ -11,7 +11,7 @@ use uuid::Uuid;
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassStart))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct StartBody {
-    /// Why you need it. Shown with every event of the session.
+    /// The reason for the session. Shown with every event of the session.
     pub reason: String,
     /// Keys of actions, such as `release.deploy`.
     #[cfg_attr(feature = "openapi", schema(value_type = Vec<crate::action::Action>))]
@@ -20,10 +20,10 @@ pub struct StartBody {
     /// The length of the session, within the organization's limits.
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 1440))]
     pub minutes: i64,
-    /// Your API tokens whose requests it also covers.
+    /// Your API tokens whose requests the session also covers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tokens: Vec<Uuid>,
-    /// Must be `true`. It confirms that you know that everything is logged, the security team is notified, and someone
+    /// Must be `true`, to confirm you understand that everything is logged, the security team is notified, and someone
     /// else reviews the session.
     pub understood: bool,
 }
@@ -44,7 +44,7 @@ pub struct RevokeBody {
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassReview))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ReviewBody {
-    /// What happened.
+    /// A description of what happened during the session.
     pub account: String,
     /// Whether the session was justified.
     pub justified: bool,
@@ -52,14 +52,15 @@ pub struct ReviewBody {
     pub follow_ups: Vec<FollowUpBody>,
 }
 
-/// A follow-up.
+/// A follow-up task from a session's review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassFollowUp))]
 #[serde(deny_unknown_fields)]
 pub struct FollowUpBody {
+    /// A description of the task.
     pub what: String,
-    /// A member, by id, email address or name.
+    /// The responsible member, by id, email address or name.
     pub owner: String,
     /// The due date, such as `2026-12-24`.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]

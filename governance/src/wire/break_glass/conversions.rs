@@ -1,4 +1,4 @@
-//! Between the rules' types of break-glass and those of the interfaces.
+//! Conversions between the break-glass domain types and their API types.
 
 use super::{
     BypassStep, BypassView, BypassedRequest, BypassedView, Debt, FollowUpView, LimitsBody, PlaceView, ReviewView,
@@ -18,20 +18,21 @@ use crate::wire::Ref;
 use crate::wire::requests::RequestRef;
 use chrono::TimeDelta;
 
-/// What [`SessionView::of`] makes a view of.
+/// The input to [`SessionView::new`].
 #[derive(Clone, Debug)]
 pub struct SessionParts<'a> {
     pub session: &'a Session,
-    /// Its review: when, by whom, and what it found.
+    /// The review's time, author and content.
     pub review: Option<(Timestamp, MemberId, &'a Account)>,
-    /// The tokens that it names, by name.
+    /// The API tokens that the session covers, with their names.
     pub tokens: Vec<Ref>,
+    /// The number of requests that skipped approvals or freezes.
     pub bypassed: u64,
     pub skipped: SkippedView,
 }
 
 impl SessionView {
-    /// A session as `viewer` sees it at `now`. `base_url` has no slash at its end.
+    /// Builds the view that `viewer` sees at `now`. `base_url` has no trailing slash.
     pub fn of(parts: SessionParts<'_>, facts: &Facts, viewer: MemberId, base_url: &str, now: Timestamp) -> Self {
         let SessionParts { session, review, tokens, bypassed, skipped } = parts;
         let Facts { settings, roster, directory, .. } = facts;
@@ -74,7 +75,7 @@ impl SessionView {
 }
 
 impl SessionView {
-    /// With the requests that it bypassed. For one session alone: there may be many.
+    /// Adds the bypassed requests. Use only for a single session, not in lists, because there can be many.
     #[must_use]
     pub fn with_bypasses(self, requests: &[Request]) -> Self {
         Self { bypasses: Some(requests.iter().map(BypassedRequest::of).collect()), ..self }
@@ -92,7 +93,7 @@ fn debt(owed: Option<&Owed>, reviewed: bool, at: Timestamp) -> Debt {
 }
 
 impl BypassView {
-    /// What a session did to a request; `None` where none did anything.
+    /// Returns `None` if no session bypassed the request.
     pub fn of(request: &Request, facts: &Facts, now: Timestamp) -> Option<Self> {
         let session = request.session?;
         let until = facts.sessions.in_force(session, &facts.roster, now).map(|session| session.ends_at);
@@ -101,7 +102,7 @@ impl BypassView {
 }
 
 impl BypassedView {
-    /// The opening comes first; what follows it came in the way until the claim.
+    /// Lists the request's bypasses. The first happened at opening, and any later ones at the claim.
     fn all_of(request: &Request) -> Vec<Self> {
         let steps = std::iter::once(BypassStep::Opening).chain(std::iter::repeat(BypassStep::Claim));
         let view = |(bypassed, step): (&Bypassed, BypassStep)| Self {
@@ -152,7 +153,7 @@ impl ReviewView {
 }
 
 impl PlaceView {
-    /// A place by the names of now.
+    /// Builds the view with the place's current name.
     pub fn of(place: &Place, directory: &Directory) -> Self {
         let id = match *place {
             Place::Organization => None,
@@ -163,12 +164,12 @@ impl PlaceView {
         Self { level: place.scope(), id, name: place.name(directory) }
     }
 
-    /// With its kind: "environment api / production", "the organization".
+    /// Returns the name with its kind, such as "environment api / production" or "the organization".
     pub fn in_words(&self) -> String {
         self.level.named(&self.name)
     }
 
-    /// The place; `None` for a resource without an id.
+    /// Returns `None` if a resource's id is missing.
     fn place(&self) -> Option<Place> {
         match self.level {
             Scope::Organization => Some(Place::Organization),
@@ -180,7 +181,7 @@ impl PlaceView {
 }
 
 impl SessionPayload {
-    /// The payload for a new session, with names.
+    /// Builds the payload for a new session, with the current names of its places.
     pub fn of(new_session: &NewSession, tokens: Vec<Ref>, directory: &Directory) -> Self {
         Self {
             actions: new_session.grant.actions.iter().copied().collect(),
@@ -190,7 +191,7 @@ impl SessionPayload {
         }
     }
 
-    /// Reads it from a request for a session; `None` for any other request.
+    /// Parses the payload of a request to start a session. Returns `None` for any other request.
     pub fn read(action: Action, payload: &Payload) -> Option<Self> {
         match payload {
             Payload::Json { json, .. } if action == Action::BreakGlassInitiate => json.read().ok(),
@@ -198,7 +199,7 @@ impl SessionPayload {
         }
     }
 
-    /// The new session; `None` where a place lacks its id.
+    /// Returns the session to start, or `None` if a place's id is missing.
     pub fn new_session(&self) -> Option<NewSession> {
         Some(NewSession {
             grant: Grant {
@@ -212,7 +213,6 @@ impl SessionPayload {
 }
 
 impl LimitsBody {
-    /// The limits as a body.
     pub fn of(limits: &Limits) -> Self {
         Self {
             shortest_minutes: limits.shortest.num_minutes(),
@@ -225,10 +225,7 @@ impl LimitsBody {
         }
     }
 
-    /// The limits, if they are possible. What is left out is off.
-    ///
-    /// # Errors
-    /// Every field that is not, at once.
+    /// Validates the limits, and reports all invalid fields at once. An absent `require_step_up` counts as `false`.
     pub fn check(&self) -> Result<Limits, FieldErrors> {
         let mut errors = FieldErrors::default();
         let mut within = |field: &str, value: i64, least: i64, most: i64, unit: &str| {

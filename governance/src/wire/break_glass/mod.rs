@@ -1,4 +1,4 @@
-//! Break-glass as the doors show it, and the bodies that they take.
+//! API types for break-glass sessions.
 
 mod bodies;
 mod conversions;

@@ -1,4 +1,4 @@
-//! Where a break-glass session holds, as bodies and files write it.
+//! The scope of a break-glass session, as written in request bodies and files.
 
 use crate::fields::FieldErrors;
 use crate::policy::Place;
@@ -16,23 +16,21 @@ pub struct ScopeBody {
     /// `true` for the whole organization.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub organization: bool,
-    /// By slug.
+    /// Projects, by slug.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub projects: Vec<String>,
-    /// By `project/name`.
+    /// Environments, by `project/name`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub environments: Vec<String>,
-    /// By slug.
+    /// Clusters, by slug.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clusters: Vec<String>,
 }
 
 impl ScopeBody {
-    /// The places that it names. Errors name the list and the place in it (`scope.environments[0]`);
-    /// `holder` is what holds the resources: "this document", "this organization".
-    ///
-    /// # Errors
-    /// Everything that nothing bears, at once.
+    /// Resolves the names to places. Reports all unknown names at once, each with its list and index
+    /// (`scope.environments[0]`). `container` names the source of the resources in error messages, such as "this
+    /// document" or "this organization".
     pub fn places(&self, directory: &Directory, holder: &str) -> Result<BTreeSet<Place>, FieldErrors> {
         let mut errors = FieldErrors::default();
         let mut places: BTreeSet<Place> = self.organization.then_some(Place::Organization).into_iter().collect();
@@ -53,7 +51,7 @@ impl ScopeBody {
         errors.or(places)
     }
 
-    /// The body that names these places, by the names of now.
+    /// Builds the body from the places' current names.
     pub fn of(places: &BTreeSet<Place>, directory: &Directory) -> Self {
         let mut body = Self::default();
         for place in places {

@@ -1,4 +1,4 @@
-//! What the doors show.
+//! API responses, the request payload and the limits for break-glass sessions.
 
 use crate::Timestamp;
 use crate::action::Action;
@@ -17,7 +17,7 @@ use uuid::Uuid;
 #[serde(rename_all = "lowercase")]
 pub enum SessionState {
     Active,
-    /// Expired.
+    /// Expired at the scheduled time.
     Ended,
     /// Ended early.
     Revoked,
@@ -35,18 +35,18 @@ pub struct SessionView {
     pub reason: String,
     pub actions: Vec<Action>,
     pub scope: Vec<PlaceView>,
-    /// The scope in words, with current names.
+    /// A description of the scope, with current names.
     pub scope_says: String,
-    /// The holder's API tokens that it also covers.
+    /// The holder's API tokens that the session also covers.
     pub tokens: Vec<Ref>,
-    /// The request for this session.
+    /// The request that started this session.
     pub request: RequestId,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub started_at: Timestamp,
-    /// When it expires.
+    /// The scheduled end.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub ends_at: Timestamp,
-    /// When it ended.
+    /// The actual end. Absent while the session is active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub ended_at: Option<Timestamp>,
@@ -54,26 +54,27 @@ pub struct SessionView {
     pub revoked_by: Option<Ref>,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub revoked_because: String,
-    /// The length of the session.
+    /// The length of the session, in seconds.
     pub seconds: i64,
     /// The number of requests that skipped approvals or freezes.
     pub bypassed: u64,
-    /// These requests, oldest first, with what each skipped. Left out in lists.
+    /// The bypassed requests, oldest first, with the policies and freezes that each skipped. Absent in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bypasses: Option<Vec<BypassedRequest>>,
     /// All policy versions and freezes that were skipped. Absent if there are none.
     #[serde(default, skip_serializing_if = "SkippedView::is_empty")]
     pub skipped: SkippedView,
+    /// The state of the session's review.
     pub debt: Debt,
-    /// When its review is due. Absent while it's active.
+    /// The review's deadline. Absent while the session is active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub review_due: Option<Timestamp>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub review: Option<ReviewView>,
-    /// Whether you can end it now.
+    /// Whether you can end the session now.
     pub can_revoke: bool,
-    /// Whether you can review it now.
+    /// Whether you can review the session now.
     pub can_review: bool,
     pub url: String,
 }
@@ -92,7 +93,7 @@ pub enum Debt {
     Reviewed,
 }
 
-/// A place of a scope.
+/// The organization or a resource that a session covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PlaceView {
@@ -112,18 +113,20 @@ pub struct ReviewView {
     pub by: Ref,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
+    /// A description of what happened during the session.
     pub account: String,
     pub justified: bool,
     pub follow_ups: Vec<FollowUpView>,
 }
 
-/// A follow-up of a review.
+/// A follow-up task from a session's review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassFollowUpSeen))]
 #[serde(rename_all = "camelCase")]
 pub struct FollowUpView {
     pub id: FollowUpId,
+    /// A description of the task.
     pub what: String,
     pub owner: Ref,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Date))]
@@ -133,28 +136,28 @@ pub struct FollowUpView {
     pub done_at: Option<Timestamp>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub done_by: Option<Ref>,
-    /// Whether it's overdue.
+    /// Whether the follow-up is still open after its due date.
     pub overdue: bool,
-    /// Whether you can mark it as done.
+    /// Whether you can mark the follow-up as done.
     pub can_finish: bool,
 }
 
-/// The session that skipped approvals or freezes for a request, and which.
+/// The session that bypassed a request, with the approvals and freezes that it skipped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct BypassView {
     pub session: BreakGlassSessionId,
-    /// When it expires. Absent if it has ended.
+    /// The session's scheduled end. Absent if the session has ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub until: Option<Timestamp>,
-    /// What it skipped when the request was opened, and later when it was claimed.
+    /// The policies and freezes skipped when the request was opened, and later when it was claimed.
     pub bypassed: Vec<BypassedView>,
 }
 
 impl BypassView {
-    /// What it bypassed, in words: "skipped Production deploys (version 3), the freeze of production".
+    /// Describes the bypass, such as "skipped Production deploys (version 3), the freeze of production".
     pub fn sentence(&self) -> String {
         let policies = self.bypassed.iter().flat_map(|bypassed| &bypassed.policies);
         let freezes = self.bypassed.iter().flat_map(|bypassed| &bypassed.freezes);
@@ -162,7 +165,7 @@ impl BypassView {
     }
 }
 
-/// When approvals or freezes were skipped.
+/// The step of a request at which approvals or freezes were skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -171,7 +174,7 @@ pub enum BypassStep {
     Claim,
 }
 
-/// What a session skipped at one step of a request.
+/// The policies and freezes that a session skipped at one step of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassBypassed))]
@@ -181,28 +184,27 @@ pub struct BypassedView {
     pub at: Timestamp,
     /// The enforced policies, in the versions that applied.
     pub policies: Vec<PolicyRef>,
-    /// The freezes in words, with the environment and the reason: "production is frozen: Quarter end".
+    /// Descriptions of the freezes, with the environment and the reason: "production is frozen: Quarter end".
     pub freezes: Vec<String>,
 }
 
-/// Everything that a session skipped.
+/// All policies and freezes that a session skipped.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassSkipped))]
 pub struct SkippedView {
     /// The enforced policies, in the versions that applied.
     pub policies: Vec<PolicyRef>,
-    /// The freezes in words, with the environment and the reason: "production is frozen: Quarter end".
+    /// Descriptions of the freezes, with the environment and the reason: "production is frozen: Quarter end".
     pub freezes: Vec<String>,
 }
 
 impl SkippedView {
-    /// Whether nothing was skipped.
     pub fn is_empty(&self) -> bool {
         self.policies.is_empty() && self.freezes.is_empty()
     }
 
-    /// Adds what was skipped for more requests.
+    /// Adds the policies and freezes that aren't listed yet.
     pub fn add(&mut self, policies: Vec<PolicyRef>, freezes: Vec<String>) {
         for policy in policies {
             if !self.policies.contains(&policy) {
@@ -224,12 +226,12 @@ impl SkippedView {
 pub struct BypassedRequest {
     pub request: RequestRef,
     pub action: Action,
-    /// The target in words, as it was when the request was opened.
+    /// The target's name when the request was opened.
     pub target: String,
     pub bypassed: Vec<BypassedView>,
 }
 
-/// The active session, or the request for it that is waiting for approval.
+/// The result of starting a session: the active session, or a request that is waiting for approval.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = BreakGlassStarted))]
@@ -239,7 +241,7 @@ pub enum Started {
     Pending { request: RequestId, number: u64 },
 }
 
-/// The payload of a request for a session: names are for those who approve it, ids are what counts.
+/// The payload of a request to start a session. The ids are authoritative, and the names are only shown to approvers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionPayload {
     pub actions: Vec<Action>,
@@ -267,12 +269,13 @@ pub struct LimitsBody {
     /// Owners are alerted if a member starts more sessions than this in a calendar month: 1 to 100.
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 100))]
     pub sessions_a_month: i64,
-    /// The time to review a session after it ends, in days: 1 to 90.
+    /// The time allowed for reviewing a session after it ends, in days: 1 to 90.
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 90))]
     pub review_days: i64,
-    /// Whether an overdue review blocks that member's next session.
+    /// Whether an overdue review blocks the holder's next session.
     pub review_blocks: bool,
-    /// Whether members must confirm with a passkey or a code that they start a session. Leave out to keep it.
+    /// Whether members must confirm the start of a session with a passkey or a code. Leave out to keep the current
+    /// setting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_step_up: Option<bool>,
 }

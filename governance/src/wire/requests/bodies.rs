@@ -1,4 +1,4 @@
-//! What the doors take.
+//! Request bodies for opening, reviewing, cancelling and claiming requests, and for reporting their results.
 
 use crate::action::Action;
 use crate::facts::Facts;
@@ -19,7 +19,7 @@ pub struct NewRequestBody {
     pub action: String,
     #[serde(default)]
     pub target: TargetBody,
-    /// The reason, for approvers. If it's longer than 10,000 characters, it's shortened.
+    /// The reason, shown to approvers. It's shortened if it's longer than 10,000 characters.
     #[serde(default, deserialize_with = "machine_text::reason")]
     pub reason: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -27,11 +27,13 @@ pub struct NewRequestBody {
     /// The id of an earlier request that this one repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resubmission_of: Option<RequestId>,
-    /// With an API token: the member who started the job, who counts as the requester. An email address, an id, or a name at
-    /// GitHub or GitLab, such as `github:octocat`. Of several, separated by commas, the first that Countersign knows.
+    /// With an API token: the member who started the job, who counts as the requester. An email address, an id, or a
+    /// name at GitHub or GitLab, such as `github:octocat`. If you list several, separated by commas, the first known
+    /// one is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub triggered_by: Option<String>,
-    /// Files, folders and a command line that the approval covers besides the payload. They change the digest to claim with.
+    /// Files, folders and a command line that the approval covers besides the payload. They're included in the digest
+    /// that a claim must send.
     #[serde(default, skip_serializing_if = "BoundInputs::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub bound: BoundInputs,
@@ -44,7 +46,8 @@ impl NewRequestBody {
     }
 }
 
-/// A [`NewRequestBody`] without bound inputs. It has no field for them, because programs build it field by field.
+/// A [`NewRequestBody`] without bound inputs. Programs build this type field by field, so adding a field would break
+/// them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -63,7 +66,7 @@ pub struct OpenBody {
     pub triggered_by: Option<String>,
 }
 
-/// A target by slugs (an environment by name) or ids.
+/// A target, identified by ids or by the slugs of its project and cluster and the name of its environment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -77,17 +80,14 @@ pub struct TargetBody {
 }
 
 impl TargetBody {
-    /// The target of a form, in which an empty field means that nothing was chosen.
+    /// Builds the target from form fields. An empty field means that nothing was chosen.
     pub fn from_form(project: &str, environment: &str, cluster: &str) -> Self {
         let chosen = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
         Self { project: chosen(project), environment: chosen(environment), cluster: chosen(cluster) }
     }
 
-    /// Refuses an empty name, as an unset variable leaves it, if some name in its place would bring a policy or a freeze with it.
-    /// `target` is what this body [resolves](Self::resolve) to.
-    ///
-    /// # Errors
-    /// The empty fields that could have been meant.
+    /// Refuses an empty name, such as from an unset variable, if filling it in could add a policy or a freeze. `target`
+    /// is the result of [`Self::resolve`]. Errors are reported on the empty fields.
     pub fn check_empty_names(&self, action: Action, target: &Target, facts: &Facts) -> Result<(), FieldErrors> {
         let is_empty = |name: &Option<String>| name.as_ref().is_some_and(|name| name.trim().is_empty());
         let empty = EmptyNames {
@@ -98,7 +98,7 @@ impl TargetBody {
         empty.check(action, target, facts)
     }
 
-    /// The target that is meant, or an error for each part that does not exist. Empty texts count as absent.
+    /// Resolves the names to a target, with an error for each part that doesn't exist. Empty strings count as absent.
     pub fn resolve(&self, directory: &Directory) -> Result<Target, FieldErrors> {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
@@ -119,7 +119,7 @@ impl TargetBody {
                 None if target.project.is_none() && errors.is_empty() => {
                     errors.add("target.project", t!(requests.project_required));
                 }
-                // Of an unknown project nobody knows the environments.
+                // The project is unknown, so its environments can't be looked up.
                 None if target.project.is_none() => {}
                 None => errors.add("target.environment", directory.no_environment(target.project, &text)),
             }
@@ -134,8 +134,8 @@ impl TargetBody {
     }
 }
 
-/// A payload: `json`, or `text` with its `mediaType`. `before` is the current version, in the same format. Each can
-/// have 5 MiB.
+/// A payload: `json`, or `text` with its `mediaType`. `before` is the current version, in the same format. Each can be
+/// up to 5 MiB.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
@@ -153,11 +153,11 @@ pub struct PayloadBody {
     pub before: Option<ExactJson>,
 }
 
-/// The largest payload, in bytes as it is sent.
+/// The maximum size of a payload as it's sent.
 pub const PAYLOAD_MOST: usize = 5 * 1024 * 1024;
 
 impl PayloadBody {
-    /// The payload that is meant.
+    /// Validates the format, nesting depth and size, and returns the payload.
     pub fn check(self) -> Result<Payload, FieldErrors> {
         let mut errors = FieldErrors::default();
         let payload = match (self.json, self.text) {
@@ -197,7 +197,8 @@ impl PayloadBody {
     }
 }
 
-/// The deepest nesting of a payload: what is stored is read back with a level or two around it.
+/// The maximum nesting of a JSON payload. Leaves room for the one or two levels that wrap a stored payload when it's
+/// read back.
 const DEPTH_MOST: usize = 64;
 
 fn is_media_type(text: &str) -> bool {
@@ -208,7 +209,7 @@ fn is_media_type(text: &str) -> bool {
     text.len() <= 200 && text.split_once('/').is_some_and(|(kind, subtype)| part(kind) && part(subtype))
 }
 
-/// What a person typed as a reason or comment: trimmed, and not too long.
+/// Trims a reason or comment, and checks its length.
 pub fn check_text(field: &str, text: &str) -> Result<String, FieldErrors> {
     let mut errors = FieldErrors::default();
     let text = optional_text(&mut errors, field, text, TEXT_MOST);
@@ -223,17 +224,17 @@ pub struct ReviewBody {
     pub verdict: Verdict,
     #[serde(default)]
     pub comment: String,
-    /// To approve a request that a newer one replaces: the number of the newer one.
+    /// To approve a superseded request, the number of the newer request that replaces it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub superseded_by: Option<u64>,
-    /// In whose name you decide: a member whose delegate you are, or yourself, by id, email address or name. If you leave it
-    /// out, it's your own name, unless only the approval of someone you approve for would help.
+    /// The member in whose name you decide, by id, email address or name: yourself, or a member whose delegate you are.
+    /// Defaults to yourself, unless only the approval of someone you approve for would help.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_behalf_of: Option<String>,
 }
 
 impl ReviewBody {
-    /// A decision in the name that is meant where none is said.
+    /// Builds a review in the default name that acknowledges no newer request.
     pub fn new(verdict: Verdict, comment: impl Into<String>) -> Self {
         Self { verdict, comment: comment.into(), superseded_by: None, on_behalf_of: None }
     }
@@ -246,8 +247,8 @@ impl ReviewBody {
 pub struct NewCommentBody {
     #[serde(default)]
     pub comment: String,
-    /// Mark the comment as a request for changes. Only approvers can, and only while the request is pending. It stays
-    /// pending.
+    /// Marks the comment as a request for changes. Only approvers can do this, and only while the request is pending.
+    /// The request stays pending.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changes_requested: bool,
 }
@@ -267,20 +268,20 @@ pub struct CommentBody {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ClaimBody {
     pub payload_digest: Digest,
-    /// Run it even if a newer request for the same thing has already run. Otherwise, that's refused as
-    /// `newer-released`.
+    /// Allows the claim even if a newer request for the same action and target has already run. Otherwise, such a claim
+    /// is refused as `newer-released`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_older: bool,
 }
 
 impl ClaimBody {
-    /// An ordinary claim.
+    /// Builds a claim without `allow_older`.
     pub const fn of(payload_digest: Digest) -> Self {
         Self { payload_digest, allow_older: false }
     }
 }
 
-/// The answer to a claim.
+/// The response to a successful claim.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]

@@ -1,4 +1,4 @@
-//! What pollers are told of a request.
+//! The response for clients that poll whether a request can run.
 
 use crate::refusal::Violation;
 use crate::request::StateName;
@@ -10,16 +10,16 @@ use serde::{Deserialize, Serialize};
 pub struct GateAnswer {
     pub state: StateName,
     pub data: GateData,
-    /// Why an approved request can't run now.
+    /// The reasons why an approved request can't run now.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub violations: Vec<Violation>,
 }
 
-/// The same for systems that compare one value.
+/// The request's state as two booleans, for systems that compare a single value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct GateData {
-    /// Whether it can run now: a claim would succeed.
+    /// Whether the request can run now, which means that a claim would succeed.
     pub ok: bool,
     /// Whether `ok` won't change anymore: the request is rejected, cancelled, expired or claimed.
     #[serde(rename = "final")]
@@ -27,7 +27,7 @@ pub struct GateData {
 }
 
 impl GateAnswer {
-    /// The answer for a request in this state, of which a claim would be refused for these violations.
+    /// Builds the response from the request's state and the violations that would block a claim.
     pub fn of(state: StateName, violations: Vec<Violation>) -> Self {
         let ok = state == StateName::Approved && violations.is_empty();
         let is_final = match state {

@@ -1,4 +1,4 @@
-//! Requests as the doors show and take them.
+//! API types for requests.
 
 mod bodies;
 mod gate;

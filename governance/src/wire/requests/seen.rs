@@ -1,4 +1,4 @@
-//! How a request looks to somebody at an instant.
+//! Builds the API views of a request for a given viewer and time.
 
 use super::{
     BindingRef, CanApprove, CancellationView, ClaimState, FinishView, NudgeView, PayloadView, PolicyProgress,
@@ -19,7 +19,7 @@ use crate::wire::delegations::Absence;
 use std::collections::BTreeSet;
 
 impl RequestView {
-    /// A request as `viewer` sees it at `now`. `base_url` has no slash at its end.
+    /// Builds the view that `viewer` sees at `now`. `base_url` has no trailing slash.
     pub fn of(
         request: &Request,
         media_type: Option<String>,
@@ -36,7 +36,7 @@ impl RequestView {
         })
     }
 
-    /// The same with the number of members who can approve, in place of their names.
+    /// Like [`Self::new`], but counts the eligible approvers instead of listing them.
     pub fn with_counts(
         request: &Request,
         media_type: Option<String>,
@@ -53,8 +53,8 @@ impl RequestView {
         })
     }
 
-    /// The same for a line of a list on a page: it names only one approver for each two policies that have approvers in
-    /// common. A list doesn't show them, and there can be thousands.
+    /// Like [`Self::new`], for a row of a list page. Lists only one shared approver for each pair of policies that have
+    /// approvers in common. The page doesn't show approvers, and there can be thousands.
     pub fn in_list(
         request: &Request,
         media_type: Option<String>,
@@ -76,7 +76,7 @@ impl RequestView {
         })
     }
 
-    /// Completes the progress of each enforced or observed policy.
+    /// Calls `complete` on the progress of each enforced or observed policy.
     fn with_each_policy(mut self, request: &Request, complete: impl Fn(&mut PolicyProgress, &Policy)) -> Self {
         let matched = |id| request.matched.iter().map(|matched| &matched.policy).find(|policy| policy.id.0 == id);
         for progress in self.policies.iter_mut().chain(&mut self.observed) {
@@ -168,13 +168,14 @@ impl RequestView {
 }
 
 impl RequestView {
-    /// With what a claim would be refused for now. For one request alone.
+    /// Adds the violations that would block a claim now. Use only for a single request, not in lists.
     #[must_use]
     pub fn with_violations(self, request: &Request, facts: &Facts, now: Timestamp) -> Self {
         Self { blocked_by: request.claim_violations(facts, now), ..self }
     }
 
-    /// With who would finish it, and whom `viewer` would nudge. For one request alone: it looks at everyone's standing.
+    /// Adds the smallest set of approvers who could complete the request, and the members that `viewer` would nudge.
+    /// Scans all members, so use it only for a single request, not in lists.
     #[must_use]
     pub fn with_finish(self, request: &Request, viewer: MemberId, roster: &Roster) -> Self {
         let pending = self.state == StateName::Pending;
@@ -185,7 +186,7 @@ impl RequestView {
 }
 
 impl CancellationView {
-    /// Who cancelled it; the comment stands in the log alone.
+    /// Returns `None` unless the state is cancelled. The comment is left empty, because only the audit log holds it.
     fn of(state: &State, roster: &Roster) -> Option<Self> {
         let State::Cancelled { at, by } = *state else { return None };
         Some(Self { by: Ref::new(by.0, roster.member_name(by)), comment: String::new(), at })
@@ -193,13 +194,13 @@ impl CancellationView {
 }
 
 impl NudgeView {
-    /// What the rules on time say.
+    /// Builds the view from the timing rules only, without recipients.
     fn of(request: &Request, now: Timestamp) -> Self {
         let reason = request.nudge_due(now).err().map(|refusal| refusal.to_string());
         Self { can: reason.is_none(), reason, whom: None, last: request.nudged_at }
     }
 
-    /// With whom it would nudge, or that there is nobody.
+    /// Adds the recipients of the nudge, or the reason why there are none.
     fn with_whom(self, request: &Request, by: MemberId, roster: &Roster) -> Self {
         match request.nudged(by, roster) {
             Ok(members) => {
@@ -212,7 +213,7 @@ impl NudgeView {
 }
 
 impl FinishView {
-    /// A set that finishes, by names.
+    /// Builds the view of a smallest set of approvers, with their names.
     pub fn of(finish: &Finish, roster: &Roster) -> Self {
         Self {
             says: finish.says(),
@@ -223,7 +224,7 @@ impl FinishView {
 }
 
 impl PolicyProgress {
-    /// Where a matched policy stands on a request, without the members who can approve.
+    /// Builds a matched policy's progress on a request, without listing the eligible approvers.
     fn of(matched: &Matched, request: &Request, facts: &Facts) -> Self {
         let roster = &facts.roster;
         let policy = &matched.policy;
@@ -261,14 +262,14 @@ impl PolicyProgress {
     }
 }
 
-/// Who can approve for a policy and has not reviewed yet.
+/// Returns the policy's eligible approvers who haven't reviewed yet.
 fn waiting<'a>(policy: &'a Policy, request: &'a Request, roster: &'a Roster) -> impl Iterator<Item = Ref> + 'a {
     eligible(policy, request.requesters(), roster)
         .filter(move |(member, _)| !reviewers(policy, request).any(|id| id == member.id))
         .map(|(member, _)| Ref::new(member.id.0, &member.name))
 }
 
-/// How many [`waiting`] finds, without a look at each of them.
+/// Counts [`outstanding_approvers`] without iterating over them.
 fn count_waiting(policy: &Policy, request: &Request, roster: &Roster) -> usize {
     let barred =
         roster.counted_requesters(request.requesters()).iter().filter(|_| !policy.template.requester_can_approve);
@@ -277,14 +278,14 @@ fn count_waiting(policy: &Policy, request: &Request, roster: &Roster) -> usize {
     count_eligible(policy, roster) - left_out.iter().filter(is_counted).count()
 }
 
-/// The members who reviewed, in person or through a delegate whom the policy accepts. Some come twice.
+/// Returns the members who reviewed, in person or through a delegate that the policy accepts. Can contain duplicates.
 fn reviewers<'a>(policy: &'a Policy, request: &'a Request) -> impl Iterator<Item = MemberId> + 'a {
     let counted = move |review: &Review| if policy.template.allow_delegates { review.name().of } else { review.by };
     request.reviews.iter().flat_map(move |review| [review.by, counted(review)])
 }
 
-/// The approvals on a request that don't count for a policy: those of members who were deactivated or left its
-/// approvers, and of approvers of other policies.
+/// Returns the request's approvals that don't count for a policy: those of members who were deactivated or are no
+/// longer its approvers, and those of other policies' approvers.
 fn uncounted(policy: &Policy, request: &Request, roster: &Roster) -> Vec<UncountedApproval> {
     let why = |bar| match bar {
         Bar::Inactive => t!(requests.bar_deactivated).to_owned(),
@@ -305,7 +306,7 @@ fn uncounted(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Uncount
     };
     let uncounted = |(approval, bar): (Approval, Bar)| {
         let Approval { of, by } = approval;
-        // The bar stands before one of the two.
+        // Either the reviewer or the delegator is ineligible.
         let is_of_by = match bar {
             Bar::Inactive => roster.active(by).is_none(),
             Bar::Requester => requesters.contains(by),
@@ -323,13 +324,13 @@ fn uncounted(policy: &Policy, request: &Request, roster: &Roster) -> Vec<Uncount
 }
 
 impl TargetView {
-    /// A target by the names of now.
+    /// Builds the view with the resources' current names.
     pub fn of(target: &Target, directory: &Directory) -> Self {
         let TargetBody { project, environment, cluster } = target_body(target, directory);
         Self { project, environment, cluster, name: directory.name(target), resource: resource(target, directory) }
     }
 
-    /// The target as a body names it.
+    /// Converts the view to a request body.
     pub fn body(&self) -> TargetBody {
         TargetBody {
             project: self.project.clone(),
@@ -339,7 +340,7 @@ impl TargetView {
     }
 }
 
-/// The narrowest resource that a target names, if it is still there.
+/// Returns the target's most specific resource, if it still exists.
 fn resource(target: &Target, directory: &Directory) -> Option<ResourceRef> {
     let (kind, id) = match *target {
         Target { environment: Some(id), .. } => (Scope::Environment, directory.environment(id)?.id.0),
@@ -349,7 +350,7 @@ fn resource(target: &Target, directory: &Directory) -> Option<ResourceRef> {
     Some(ResourceRef { kind, id })
 }
 
-/// A target in the shape of a body, by slugs.
+/// Converts a target to a request body that names resources by slug.
 pub fn target_body(target: &Target, directory: &Directory) -> TargetBody {
     TargetBody {
         project: target.project.map(|id| directory.project(id).map_or(id.to_string(), |project| project.slug.clone())),
@@ -359,7 +360,7 @@ pub fn target_body(target: &Target, directory: &Directory) -> TargetBody {
 }
 
 fn since(request: &Request, now: Timestamp) -> Timestamp {
-    // Expired from its deadline on, whether or not that has been recorded yet.
+    // A request is expired from its deadline on, even if the expiry hasn't been recorded yet.
     if let Some(deadline) = request.state.deadline().filter(|deadline| now >= *deadline) {
         return deadline;
     }

@@ -1,4 +1,4 @@
-//! What the doors show.
+//! API responses that describe a request, its policies and its reviews.
 
 use crate::Timestamp;
 use crate::action::{Action, ActionType, Risk};
@@ -26,54 +26,56 @@ pub struct RequestView {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
-    /// The action's name, as people read it.
+    /// The action's display name.
     #[serde(default)]
     pub action_name: String,
-    /// What the action does, to precede the name of the target: `Deploy`, `Run command on`.
+    /// The phrase that precedes the target's name in a headline: `Deploy`, `Run command on`.
     #[serde(default)]
     pub verb: String,
     #[serde(rename = "type")]
     pub kind: ActionType,
     pub risk: Risk,
     pub target: TargetView,
-    /// For a pipeline, the member who started its job. If no one knows who did, the owner of the API token.
+    /// The requesting member. For a pipeline, the member who started its job, or the API token's owner if the starter
+    /// is unknown.
     pub requester: Ref,
     /// The service account or member whose API token opened the request, if that isn't the requester.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub opened_by: Option<Ref>,
-    /// Opened with an API token.
+    /// Whether the request was opened with an API token.
     pub via_token: bool,
     pub reason: String,
     pub gate: Gate,
-    /// The break-glass session that skipped approvals or freezes, and which.
+    /// The break-glass session that bypassed the request, with the approvals and freezes that it skipped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bypass: Option<BypassView>,
-    /// The requester's active break-glass session that would skip the approval, if it covered the API token in use. Only in
-    /// the answer of the call that opens the request.
+    /// The requester's active break-glass session that would skip the approval if it covered the API token in use. Only
+    /// in the response to the call that opens the request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token_not_covered_by: Option<BreakGlassSessionId>,
     pub state: StateName,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub basis: Option<Basis>,
-    /// Why the approved request can't run now. Left out in lists, and if it can run.
+    /// The reasons why the approved request can't run now. Left out in lists, and if the request can run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub blocked_by: Vec<Violation>,
     pub payload: PayloadView,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
-    /// When it expires. Until then, a pending request must be decided, and an approved one must be claimed.
+    /// The deadline by which a pending request must be decided, or an approved one must be claimed.
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub expires_at: Option<Timestamp>,
-    /// When it got its current state.
+    /// The time when the request entered its current state.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub since: Timestamp,
+    /// Whether the request is pending and was opened more than a day ago.
     pub stale: bool,
     pub url: String,
     /// The enforced policies.
     pub policies: Vec<PolicyProgress>,
     /// Policies in the mode `observe` that would have applied.
     pub observed: Vec<PolicyProgress>,
-    /// Who could complete a pending request. Left out in lists.
+    /// The fewest members who could complete a pending request. Left out in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish: Option<FinishView>,
     pub reviews: Vec<ReviewView>,
@@ -81,11 +83,11 @@ pub struct RequestView {
     /// Whether approvers must confirm with a passkey or a code: see `POST /session/confirmation`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub require_step_up: bool,
-    /// Whether you can cancel it now.
+    /// Whether you can cancel the request now.
     pub can_cancel: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub claim: Option<ClaimState>,
-    /// Who cancelled it.
+    /// The details of the cancellation, if the request was cancelled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cancellation: Option<CancellationView>,
     /// The webhook executor that runs the request once it's approved. Callers can't claim it. Left out in lists.
@@ -99,20 +101,20 @@ pub struct RequestView {
     /// The newest request that replaces this one, while this one is pending.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub superseded_by: Option<RequestRef>,
-    /// Whether you can nudge approvers. Only while the request is pending, and if you manage it.
+    /// Whether you can nudge approvers. Present only while the request is pending, and only if you can manage it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nudge: Option<NudgeView>,
-    /// The next reminder, if the request isn't decided before.
+    /// The next reminder or escalation, unless the request is decided first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upcoming: Option<UpcomingView>,
 }
 
-/// Who cancelled a request, and why. If a newer request replaced it, the newer one's requester.
+/// The cancellation of a request. If a newer request replaced it, `by` is the newer request's requester.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CancellationView {
     pub by: Ref,
-    /// Their comment, if any. Left out in lists.
+    /// The comment on the cancellation, if any. Left out in lists.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub comment: String,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
@@ -135,19 +137,19 @@ pub struct UpcomingView {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct NudgeView {
     pub can: bool,
-    /// Why not.
+    /// The reason why you can't nudge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// Who would be nudged: "Ana, Bo and 2 others". Left out in lists.
+    /// The members who would be nudged, such as "Ana, Bo and 2 others". Left out in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub whom: Option<String>,
-    /// When they were last nudged.
+    /// The time of the last nudge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub last: Option<Timestamp>,
 }
 
-/// Another request.
+/// A request's id and number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct RequestRef {
@@ -165,14 +167,14 @@ pub struct TargetView {
     pub environment: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
-    /// As it was when the request was opened.
+    /// The target's name when the request was opened.
     pub name: String,
     /// The resource, if it still exists. Absent for the organization.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<ResourceRef>,
 }
 
-/// A resource by its id.
+/// A resource's kind and id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ResourceRef {
@@ -187,7 +189,7 @@ pub struct ResourceRef {
 pub struct PayloadView {
     pub media_type: Option<String>,
     pub digest: Digest,
-    /// If the organization no longer keeps it. Left out in lists.
+    /// Present if the payload was removed after the organization's retention period. Left out in lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub removed: Option<PayloadRemoved>,
 }
@@ -236,33 +238,34 @@ pub struct PolicyProgress {
     pub mode: Mode,
     pub bindings: Vec<BindingRef>,
     pub satisfied: bool,
-    /// The number of approvals that count for it.
+    /// The number of approvals that count for the policy.
     pub approvals: usize,
-    /// The minimum number of approvals that it needs.
+    /// The minimum number of approvals that the policy needs.
     pub required: u32,
-    /// What it still needs, in one phrase: "2 approvals, including 1 from SRE". Empty if it is satisfied.
+    /// The missing approvals in one phrase, such as "2 approvals, including 1 from SRE". Empty if the policy is
+    /// satisfied.
     pub missing: Vec<String>,
-    /// The same in its parts, for pages, which tell what several policies need together.
+    /// `missing` in structured form, so that pages can combine the needs of several policies.
     #[serde(skip)]
     pub needed: NeededApprovals,
-    /// The quorum in words.
+    /// A description of the quorum.
     pub quorum: String,
-    /// When it applies, in words.
+    /// A description of the conditions under which the policy applies.
     pub conditions: String,
-    /// Why it is satisfied or not.
+    /// An explanation of why the policy is or isn't satisfied.
     pub finding: Finding,
-    /// Approvals that don't count for it, or no longer do.
+    /// Approvals that don't count for the policy, or no longer do.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub uncounted: Vec<UncountedApproval>,
     /// Members who can approve and haven't reviewed yet. Empty in lists with `eligible=false`.
     pub eligible: Vec<Ref>,
-    /// The number of those members. Only in lists with `eligible=false`.
+    /// The number of members who can approve and haven't reviewed yet. Only in lists with `eligible=false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub eligible_count: Option<usize>,
     /// Approvers who are away.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub away: Vec<Absence>,
-    /// Why not enough members can approve. Empty if they can.
+    /// The reasons why too few members can approve. Empty if enough can.
     pub infeasible: Vec<String>,
 }
 
@@ -271,7 +274,7 @@ pub struct PolicyProgress {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct UncountedApproval {
     pub by: Ref,
-    /// To follow the name: "is deactivated", "isn't among its approvers: SRE".
+    /// A phrase that follows the approver's name, such as "is deactivated" or "isn't among its approvers: SRE".
     pub reason: String,
 }
 
@@ -279,11 +282,11 @@ pub struct UncountedApproval {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct FinishView {
-    /// In words, with alternatives: "Ana, one of SRE, and one tech-lead".
+    /// A description with alternatives, such as "Ana, one of SRE, and one tech-lead".
     pub says: String,
     /// One possible group of members.
     pub members: Vec<Ref>,
-    /// Whether fewer members surely can't. False if there were too many combinations to check.
+    /// Whether the group is proven to be the smallest. `false` if there were too many combinations to check.
     pub proven: bool,
 }
 
@@ -301,20 +304,20 @@ pub struct BindingRef {
 #[serde(rename_all = "camelCase")]
 pub struct ReviewView {
     pub by: Ref,
-    /// The member for whom they decided, as their delegate.
+    /// The member for whom the reviewer decided as a delegate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_behalf_of: Option<Ref>,
     pub verdict: Verdict,
     pub comment: String,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
-    /// What confirmed the approval, if a policy required that.
+    /// The second factor that confirmed the approval, if a policy required one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub confirmed: Option<Factor>,
 }
 
 impl ReviewView {
-    /// Who decided: "Ana", "Bo for Ana".
+    /// Returns the reviewer's name, such as "Ana" or "Bo for Ana".
     pub fn who(&self) -> String {
         match &self.on_behalf_of {
             Some(of) => t!(requests.reviewer_for, delegate = self.by.name, delegator = of.name),
@@ -331,8 +334,8 @@ pub struct CanApprove {
     pub eligible: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// In whose names you can decide: yours, and those of members whose delegate you are. The first one is used if you
-    /// choose none. Left out if you can only decide in your own name.
+    /// The members in whose name you can decide: yourself, and members whose delegate you are. The first one is the
+    /// default. Left out if you can only decide in your own name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<Ref>,
 }
@@ -344,7 +347,7 @@ pub struct CanApprove {
 #[serde(rename_all = "camelCase")]
 pub struct ClaimState {
     pub claim_id: ClaimId,
-    /// executing, succeeded or failed.
+    /// `executing`, `succeeded` or `failed`.
     pub state: StateName,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub since: Timestamp,
@@ -352,10 +355,10 @@ pub struct ClaimState {
     pub detail: String,
 }
 
-/// Who looks at a request.
+/// The member for whom a request's view is built.
 #[derive(Clone, Copy, Debug)]
 pub struct Viewer {
     pub member: MemberId,
-    /// Through an API token; tokens never review.
+    /// Whether the member uses an API token. Tokens can't review.
     pub token: bool,
 }

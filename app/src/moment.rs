@@ -1,4 +1,4 @@
-//! The instant for which a page is made, and the zone in which it tells times.
+//! The time at which a page is rendered, and the time zone in which it displays timestamps.
 
 use chrono::DateTime;
 use governance::Timestamp;
@@ -10,7 +10,7 @@ use crate::Refused;
 use crate::kit::{Time, relative};
 use crate::session::{caller, system};
 
-/// Now, in the organization's zone.
+/// The current time and the organization's time zone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
     pub now: Timestamp,
@@ -18,55 +18,49 @@ pub struct Moment {
 }
 
 impl Moment {
-    /// The moment of this request.
-    ///
-    /// # Errors
-    /// 401 when nobody is signed in.
+    /// Loads the moment for the caller of the current HTTP request.
     pub async fn load() -> Result<Self, Refused> {
         Ok(Self::of(&system()?, &caller().await?).await?)
     }
 
-    /// The moment for a caller.
-    ///
-    /// # Errors
-    /// As the verb.
     pub async fn of(system: &System, caller: &Caller) -> Result<Self, Error> {
         let organization = service::directory::organization::show(system, caller).await?;
         Ok(Self { now: system.now(), zone: organization.timezone.parse().unwrap_or(Tz::UTC) })
     }
 
-    /// An instant in the zone.
+    /// Converts a timestamp to the organization's time zone.
     pub fn local(&self, at: Timestamp) -> DateTime<Tz> {
         at.with_timezone(&self.zone)
     }
 
-    /// How far an instant is from now, with the whole date on hover.
+    /// Renders a time relative to now, with the full date on hover.
     pub fn distance(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now /> }.into_any()
     }
 
-    /// Like [`Self::distance`], for something that has happened. It's never ahead, even after the server's clock was set back.
+    /// Like [`Self::relative_time`], for a past event. It never reads as future, even if the server's clock was set
+    /// back.
     pub fn ago(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now.max(at) /> }.into_any()
     }
 
-    /// The whole date in the zone.
+    /// Renders the full date and time.
     pub fn whole(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now full=true /> }.into_any()
     }
 
-    /// The whole date, and beside it how far that is from now.
+    /// Renders the full date, followed by the relative time in parentheses.
     pub fn both(&self, at: Timestamp) -> AnyView {
         let distance = format!(" ({})", relative(at, self.now));
         view! { {self.whole(at)} <span class="text-muted">{distance}</span> }.into_any()
     }
 
-    /// The time of day to the second.
+    /// Renders the time of day with seconds.
     pub fn second(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now clock=true seconds=true /> }.into_any()
     }
 
-    /// The time of day.
+    /// Renders the time of day in hours and minutes.
     pub fn clock(&self, at: Timestamp) -> AnyView {
         view! { <Time at=self.local(at) now=self.now clock=true /> }.into_any()
     }

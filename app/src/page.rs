@@ -1,22 +1,15 @@
-//! How every page gets its data.
+//! Loads a page's data and handles its errors, redirects and URL parameters.
 //!
-//! Pages are rendered on the server only and as a whole, so a page simply awaits a service verb: no
-//! resource, nothing serialized into the HTML, no fallback to show meanwhile.
+//! Pages are rendered in one piece on the server, so a page simply awaits a service operation. It needs no Leptos
+//! resource, no serialized data and no loading fallback.
 //!
 //! ```ignore
-//! #[component]
-//! pub fn ProjectPage() -> impl IntoView {
-//!     page::inside(
-//!         async {
-//!             let id: ProjectId = page::param("id")?;
-//!             Ok::<_, Refused>(directory::projects::show(&system()?, &caller().await?, id).await?)
-//!         },
-//!         |project| view! { <Title text=project.name.clone()/> <div class="page"><h1>{project.name}</h1></div> },
-//!     )
-//! }
+//! // in a page component
+//! let project = async { load_project(page::param("id")?).await };
+//! page::load_in_frame(project, |project| view! { <div class="page"><h1>{project.name}</h1></div> })
 //! ```
 //!
-//! [`inside`] is for the pages of those who are signed in, [`load`] for those outside (login, set-up).
+//! Use [`load_in_frame`] for pages that require a login, and [`load`] for others, such as login and setup.
 
 use std::future::Future;
 use std::str::FromStr;
@@ -33,11 +26,10 @@ use crate::components::shell::BareFrame;
 use crate::pages::problem::Problem;
 use crate::{Refused, session};
 
-/// Renders `view` of what `data` resolves to.
+/// Awaits `data` and renders it with `view`.
 ///
-/// An error becomes the page of its status (403, 404, 422, 500) with that status on the response;
-/// 401 leads to the login page, which leads back here. `use_context` works inside `data`, also after
-/// an await.
+/// An error renders the error page for its status (403, 404, 422, 500) and sets that status on the response. A 401
+/// redirects to the login page, which returns here. `use_context` works inside `data`, even after an await.
 pub fn load<T, E, V>(
     data: impl Future<Output = Result<T, E>> + Send + 'static,
     view: impl FnOnce(T) -> V + Send + 'static,
@@ -55,8 +47,9 @@ where
     })
 }
 
-/// As [`load`], for somebody who is signed in: within the frame, errors too. A page that needs to know
-/// its reader asks [`session::viewer`] in `data`; it is read once.
+/// Like [`load`], for a logged-in member. Renders the page, or its error, inside the application frame.
+///
+/// `data` can call [`session::viewer`] at no extra cost, because the viewer is only loaded once.
 pub fn inside<T, E, V>(
     data: impl Future<Output = Result<T, E>> + Send + 'static,
     view: impl FnOnce(T) -> V + Send + 'static,
@@ -67,7 +60,7 @@ where
     V: IntoView + 'static,
 {
     Suspend::new(async move {
-        // The reader after the data: what looking at the page does (its notifications are read) shows in its frame.
+        // Load the viewer last. Loading the data can mark notifications as read, and the frame must reflect that.
         let data = data.await.map_err(Into::into);
         let viewer = match session::viewer().await {
             Ok(viewer) => viewer,
@@ -86,41 +79,34 @@ where
     })
 }
 
-/// Does what may take more than a few milliseconds where it holds up no other request.
-///
-/// # Errors
-/// 500 where it panics.
+/// Runs work that can take more than a few milliseconds on a blocking thread. A panic becomes a 500 error.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Refused> {
     tokio::task::spawn_blocking(work).await.map_err(|error| service::Error::internal(error).into())
 }
 
-/// A part of the address, such as the id in `/approvals/{id}`.
-///
-/// # Errors
-/// 404 when it does not parse: an address that cannot exist has nothing at it.
+/// Parses a path parameter, such as the ID in `/approvals/{id}`. Fails with 404 if it doesn't parse.
 pub fn param<T: FromStr>(name: &str) -> Result<T, Refused> {
     use_params_map().read_untracked().get(name).and_then(|text| text.parse().ok()).ok_or_else(Refused::not_found)
 }
 
-/// A value of the query, such as a filter; empty counts as absent.
+/// Returns a query parameter. An empty value counts as absent.
 pub fn query(name: &str) -> Option<String> {
     use_query_map().read_untracked().get(name).filter(|value| !value.is_empty())
 }
 
-/// Every value that the query has under one name.
+/// Returns all values of a repeated query parameter.
 pub fn query_all(name: &str) -> Vec<String> {
     use_query_map().read_untracked().get_all(name).unwrap_or_default()
 }
 
-/// The path and query of the page that is being rendered.
+/// Returns the path and query of the page that is being rendered.
 pub fn address() -> String {
     use_context::<Parts>()
         .and_then(|parts| parts.uri.path_and_query().map(ToString::to_string))
         .unwrap_or_else(|| "/".to_owned())
 }
 
-/// Whether somebody looks at the page that is being rendered: not for a `HEAD`, nor where the browser only
-/// fetches it for later.
+/// Returns whether a user will see this response. False for `HEAD` requests and browser prefetches.
 pub fn is_seen() -> bool {
     use_context::<Parts>().is_some_and(|parts| {
         let purpose = |name| parts.headers.get(name).and_then(|purpose| purpose.to_str().ok()).unwrap_or_default();
@@ -129,13 +115,13 @@ pub fn is_seen() -> bool {
     })
 }
 
-/// The page of a refusal outside the frame, which also sets the status of the response.
+/// Renders an error page without the application frame, and sets the response status.
 pub fn refuse(refused: Refused) -> impl IntoView {
     answer(&refused);
     view! { <BareFrame><Problem refused/></BareFrame> }
 }
 
-/// Sets the status of the response; 401 leads to the login page instead.
+/// Sets the response status to the error's, or redirects to the login page for a 401.
 pub fn answer(refused: &Refused) {
     if refused.status == 401 {
         redirect(&login_address(&address()));
@@ -144,15 +130,15 @@ pub fn answer(refused: &Refused) {
     }
 }
 
-/// A path of this site, or `/` where `address` leads elsewhere.
+/// Returns `address` if it's a path on this site, and `/` otherwise. This prevents open redirects.
 pub fn local(address: &str) -> &str {
-    // Browsers drop control characters and read a backslash as a slash; a header takes no others.
+    // Browsers drop control characters and treat a backslash as a slash. Headers only allow ASCII.
     let plain = address.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\');
     let ours = plain && address.starts_with('/') && !address.starts_with("//");
     if ours { address } else { "/" }
 }
 
-/// Leads a page elsewhere, whatever the browser says that it accepts.
+/// Redirects with a 302, regardless of the request's `Accept` header.
 pub fn redirect(path: &str) {
     if let (Some(response), Ok(path)) = (use_context::<ResponseOptions>(), HeaderValue::from_str(path)) {
         response.insert_header(header::LOCATION, path);
@@ -160,7 +146,7 @@ pub fn redirect(path: &str) {
     }
 }
 
-/// The login page that leads to `next` afterwards.
+/// Returns the URL of the login page that redirects to `next` after logging in.
 pub fn login_address(next: &str) -> String {
     let next: String = form_urlencoded::byte_serialize(next.as_bytes()).collect();
     format!("/login?next={next}")

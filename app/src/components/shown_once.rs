@@ -1,24 +1,22 @@
-//! A secret that is shown on one page, once.
+//! A card for a secret that is displayed only once.
 
 use leptos::prelude::*;
 
 use crate::kit::{Card, CopyButton, Notice, Tone};
 
-/// A new token or one-time address, with a button that copies it.
+/// Shows a new token or one-time link, with a copy button.
 #[component]
 pub fn ShownOnce(
-    /// What it is: "The token's secret".
     #[prop(into)]
     title: String,
-    /// What to do with it.
+    /// A warning that tells the user what to do with the secret.
     #[prop(into)]
     text: String,
-    /// The secret.
     secret: String,
-    /// What the copy button says.
+    /// The label of the copy button.
     #[prop(into)]
     copy: String,
-    /// What follows, such as an example of its use.
+    /// Content below the secret, such as a usage example.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

@@ -1,20 +1,20 @@
-//! What a form shows: the stored values, or after a refusal what was typed.
+//! The state of a form: stored values at first, and the submitted values and errors after a refusal.
 
 use governance::impact::Impact;
 
 use crate::Refused;
 
-/// One form's state after a plain post. The default is a form that nobody has posted.
+/// A form's submitted values and errors. The default is a form that hasn't been submitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filled {
-    /// The fields as they were posted, in order; passwords are missing.
+    /// The submitted fields in their original order, without passwords.
     pub values: Vec<(String, String)>,
-    /// Why the form came back.
+    /// The reason why the submission was refused.
     pub refused: Option<Refused>,
 }
 
 impl Filled {
-    /// The value of a field: what was typed if the form came back, otherwise `stored`.
+    /// Returns a field's submitted value if the form was refused, and `stored` otherwise.
     pub fn value(&self, name: &str, stored: &str) -> String {
         if self.refused.is_none() {
             return stored.to_owned();
@@ -22,7 +22,7 @@ impl Filled {
         self.all(name).next().unwrap_or_default().to_owned()
     }
 
-    /// The values of a field that may stand several times (checkboxes, multiple selects).
+    /// Like [`Self::value`], for a field with several values, such as checkboxes or a multiple select.
     pub fn values(&self, name: &str, stored: &[String]) -> Vec<String> {
         if self.refused.is_none() {
             return stored.to_vec();
@@ -30,7 +30,7 @@ impl Filled {
         self.all(name).map(str::to_owned).collect()
     }
 
-    /// Whether a checkbox, radio button or option with this value is chosen.
+    /// Returns whether the checkbox, radio button or option with this value is selected.
     pub fn chosen(&self, name: &str, value: &str, stored: bool) -> bool {
         if self.refused.is_none() {
             return stored;
@@ -38,29 +38,31 @@ impl Filled {
         self.all(name).any(|typed| typed == value)
     }
 
-    /// What is wrong with a field.
+    /// Returns a field's error message.
     pub fn error(&self, name: &str) -> Option<String> {
         self.refused.as_ref()?.errors.get(name).cloned()
     }
 
-    /// What it would make impossible, where it only waits to be confirmed.
+    /// Returns the impact of a change that the user must confirm first.
     pub fn impact(&self) -> Option<Impact> {
         self.refused.as_ref()?.impact.as_deref().cloned()
     }
 
-    /// Whether somebody else changed the thing meanwhile, and nothing only waits to be confirmed.
+    /// Returns whether the form was refused with a conflict (409) other than a request for confirmation, as happens
+    /// when someone else edited the same item.
     pub fn overtaken(&self) -> bool {
         self.refused.as_ref().is_some_and(|refused| refused.status == 409 && refused.impact.is_none())
     }
 
-    /// The sentence at the head of a refused form.
+    /// Returns the message shown at the top of a refused form.
     pub fn message(&self) -> Option<String> {
         Some(self.refused.as_ref()?.message.clone())
     }
 
-    /// Everything that is wrong, for the head of the form: each field (the id of its control) with its label and
-    /// message, in the order of `labels`; or the refusal itself, where no field is to blame. A change that only
-    /// waits to be confirmed has no problems: its form shows [`Filled::impact`].
+    /// Returns the entries of the error summary, as pairs of control ID and message.
+    ///
+    /// Field errors are sorted in the order of `labels`. The refusal's own message is included only if no field has an
+    /// error. A change that only needs confirmation has no entries, and its form shows [`Self::impact`] instead.
     pub fn problems(&self, labels: &[(&str, &str)]) -> Vec<(String, String)> {
         let Some(refused) = self.refused.as_ref().filter(|refused| refused.impact.is_none()) else { return Vec::new() };
         let place = |field: &str| labels.iter().position(|(name, _)| *name == field).unwrap_or(labels.len());

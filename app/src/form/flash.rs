@@ -1,4 +1,4 @@
-//! The server's half of a form: what survives exactly one redirect.
+//! Flash data, which the session carries from a form submission to the page after the redirect.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -12,71 +12,71 @@ use serde::{Deserialize, Serialize};
 use super::Filled;
 use crate::Refused;
 
-/// What the session keeps from a post until the next page: a notice, or a refused form.
+/// The result of a form submission, such as a notice or a refused form, stored in the session until the next page.
 ///
-/// The server takes it out of the session before it renders a page, and puts it into the context.
+/// The server moves it from the session into the context before it renders a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flash {
-    /// "Project created." What a second line says of how things stand shows only until someone else acts.
+    /// A message such as "Project created." An optional second line gives the current status, and is shown only until
+    /// someone else acts.
     pub notice: Option<String>,
-    /// The page of what the notice is about, where another one opens.
+    /// A link to the notice's subject, if the redirect leads to another page.
     #[serde(default)]
     pub about: Option<String>,
-    /// A new secret, for the one page that shows it.
+    /// A new secret, which the next page shows once.
     #[serde(default)]
     pub secret: Option<String>,
-    /// Where a reader who logged out can end their session at the provider, too.
+    /// The link with which a user who logged out can also log out of their identity provider.
     #[serde(default)]
     pub farewell: Option<Farewell>,
-    /// What came of a decision about several requests.
+    /// The results of a bulk review.
     #[serde(default)]
     pub reviewed: Option<Reviewed>,
-    /// The form that was refused.
     pub refusal: Option<Refusal>,
-    /// Forms that the reader submitted when they were logged out.
+    /// Forms that the user submitted after their session had expired.
     #[serde(default)]
     pub unsent: Vec<Refusal>,
 }
 
-/// A provider whose account is still open in the browser.
+/// A logout link for an identity provider at which the browser is still logged in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Farewell {
-    /// Its name.
+    /// The provider's name.
     pub provider: String,
-    /// Where it ends its session.
+    /// The provider's logout URL.
     pub address: String,
 }
 
-/// A decision about several requests: for each, whether it was recorded.
+/// The per-request results of a bulk review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reviewed {
     pub verdict: Verdict,
-    /// What was said with it.
     pub comment: String,
+    /// The requests whose review was recorded.
     pub recorded: Vec<RequestId>,
-    /// Those on which it was not, and why.
+    /// The requests whose review was refused, each with the reason.
     pub refused: Vec<(RequestId, String)>,
 }
 
-/// A refused form: which one, with what in it, and why.
+/// A refused form submission, with its values and errors.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Refusal {
-    /// The address that the form posted to.
+    /// The URL that the form posted to.
     pub form: String,
-    /// What was typed, without passwords.
+    /// The submitted fields, without passwords.
     pub values: Vec<(String, String)>,
-    /// The reason.
+    /// The reason for the refusal.
     pub refused: Refused,
 }
 
-/// What a post that went well leaves, on its way from the server function to the session.
+/// A slot through which a successful server function passes its flash data to the session.
 ///
-/// The server puts an empty one into the context of every post, and reads it afterwards.
+/// The server puts an empty slot into the context of every POST, and reads it afterwards.
 #[derive(Clone, Debug, Default)]
 pub struct Done(Arc<Mutex<Option<Flash>>>);
 
 impl Done {
-    /// What is left, once.
+    /// Takes the flash data and leaves the slot empty.
     pub fn take(&self) -> Option<Flash> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
@@ -88,33 +88,33 @@ impl Done {
     }
 }
 
-/// Ends a server function well: leads to `path`, where `notice` is shown once (nothing if empty).
+/// Redirects to `path` after a successful submission, and shows `notice` once unless it's empty.
 pub fn done(path: &str, notice: &str) {
     Done::leave(Flash { notice: (!notice.is_empty()).then(|| notice.to_owned()), ..Flash::default() });
     leptos_axum::redirect(path);
 }
 
-/// The same for an act after which something else opens: the notice links to `about`, where the reader was.
+/// Redirects to `path` with a notice that links back to `subject_url`, the page that the user acted on.
 pub fn done_and_on(path: &str, notice: &str, about: String) {
     Done::leave(Flash { notice: Some(notice.to_owned()), about: Some(about), ..Flash::default() });
     leptos_axum::redirect(path);
 }
 
-/// The same with a new secret (a token, a one-time address), which the page finds with [`secret`] and
-/// shows once. Until then the reader's session holds it, and nothing else ever does.
+/// Redirects to `path` with a new secret, such as a token or a one-time link. The page reads it with [`secret`] and
+/// shows it once. Until then, it's stored only in the user's session.
 pub fn done_with_secret(path: &str, notice: &str, secret: String) {
     Done::leave(Flash { notice: Some(notice.to_owned()), secret: Some(secret), ..Flash::default() });
     leptos_axum::redirect(path);
 }
 
-/// The same with what came of a decision about several requests, which the page finds with [`reviewed`].
+/// Redirects to `path` with the results of a bulk review, which the page reads with [`bulk_review_results`].
 pub fn done_with_results(path: &str, reviewed: Reviewed) {
     Done::leave(Flash { reviewed: Some(reviewed), ..Flash::default() });
     leptos_axum::redirect(path);
 }
 
-/// Ends a form whose act passes the gate: back to `page`, which tells that it was done, or links to the
-/// request that waits (`?waits=…`).
+/// Redirects to `page` after an action that can require approval. The page shows `notice` if the action ran, or links
+/// to the pending request (`?waits=…`).
 pub fn gated(outcome: &Gated, page: &str, notice: &str) {
     match outcome {
         Gated::Done { .. } => done(page, notice),
@@ -122,32 +122,32 @@ pub fn gated(outcome: &Gated, page: &str, notice: &str) {
     }
 }
 
-/// The secret that the last post made, for this page alone.
+/// Returns the secret that the last submission created. Only this page can read it.
 pub fn secret() -> Option<String> {
     use_context::<Flash>()?.secret
 }
 
-/// The provider at which the reader, who just logged out here, is still logged in.
+/// Returns the logout link of the identity provider, if the user just logged out here but is still logged in there.
 pub fn farewell() -> Option<Farewell> {
     use_context::<Flash>()?.farewell
 }
 
-/// What came of the decision that was just taken about several requests.
+/// Returns the results of the bulk review that was just submitted.
 pub fn reviewed() -> Option<Reviewed> {
     use_context::<Flash>()?.reviewed
 }
 
-/// The notice to show on this page, if the last post left one.
+/// Returns the notice from the last submission, if any.
 pub fn notice() -> Option<String> {
     use_context::<Flash>()?.notice
 }
 
-/// The page that the notice is about, where it isn't this one.
+/// Returns the link to the notice's subject, if that is on another page.
 pub fn notice_about() -> Option<String> {
     use_context::<Flash>()?.about
 }
 
-/// The state of the form that posts to server function `F`: as typed if it was just refused.
+/// Returns the state of the form for server function `F`, with the submitted values if it was just refused.
 pub fn of<F: ServerFn>() -> Filled {
     use_context::<Flash>()
         .and_then(|flash| flash.refusal.into_iter().chain(flash.unsent).find(|refusal| refusal.form == F::PATH))
@@ -155,7 +155,8 @@ pub fn of<F: ServerFn>() -> Filled {
         .unwrap_or_default()
 }
 
-/// The same for a form that stands on a page once a row: only the row whose hidden field `name` is `value`.
+/// Like [`state_for`], for a form that is repeated in every row. Only the row whose hidden field `name` equals `value`
+/// gets the submitted state.
 pub fn of_row<F: ServerFn>(name: &str, value: &str) -> Filled {
     let form = of::<F>();
     if form.value(name, "") == value { form } else { Filled::default() }

@@ -1,23 +1,20 @@
-//! Forms that work with and without JavaScript, and lose nothing that was typed.
+//! Forms that work with and without JavaScript, and never lose the user's input.
 //!
-//! A form posts to a server function at a fixed address. Done: it redirects, with a notice. Refused: the server keeps what
-//! was typed (never what is named like a password) in the session, leads back to the form's page, and the page shows it
-//! once. Nothing of it is ever in the address. Where the session ended while someone was writing, the same happens
-//! after they log in again.
+//! A form posts to a server function at a fixed URL. On success, the server redirects and shows a notice. On refusal,
+//! it stores the submitted values (except for fields named like a password) in the session and redirects back to the
+//! form, which shows them once. The values never appear in the URL. If the session expired while the user was typing,
+//! the form is restored in the same way after they log in again.
 //!
-//! A script keeps a second click from sending a form again. A form that creates something also has a [`Once`], since scripts
-//! can be off: the key that it sends creates one thing.
+//! A script prevents double submission. Scripts can be off, so a form that creates something also has an
+//! [`IdempotencyKeyInput`].
 //!
 //! ```ignore
-//! #[server(endpoint = "projects/create")]
-//! pub async fn create_project(name: String) -> Result<(), Refused> {
-//!     let project = service::projects::create(/* … */, &name).await?;
-//!     form::done(&format!("/settings/projects/{}", project.id), "Project created.");
-//!     Ok(())
-//! }
+//! // in the server function `create_project`
+//! let project = service::projects::create(/* … */, &name).await?;
+//! form::redirect_with_notice(&format!("/settings/projects/{}", project.id), "Project created.");
 //!
 //! // in the page
-//! let form = form::of::<CreateProject>();
+//! let form = form::state_for::<CreateProject>();
 //! view! {
 //!     <form method="post" action={form::action::<CreateProject>()}>
 //!         <input name="name" value=form.value("name", "")/>
@@ -49,15 +46,15 @@ pub use typed::Typed;
 #[cfg(feature = "ssr")]
 pub use unsent::Unsent;
 
-/// A number as it was typed; `None` where nothing was. A text that is no number becomes `odd`, which is refused beside
-/// its field.
+/// Parses a numeric field, and returns `None` if it's empty. Unparsable text maps to `invalid_value`, so validation
+/// reports the field.
 #[cfg(feature = "ssr")]
 pub fn number<T: std::str::FromStr>(text: &str, odd: T) -> Option<T> {
     let text = text.trim();
     (!text.is_empty()).then(|| text.parse().unwrap_or(odd))
 }
 
-/// The address that a form of server function `F` posts to.
+/// Returns the URL that a form for server function `F` posts to.
 pub fn action<F: ServerFn>() -> &'static str {
     F::PATH
 }

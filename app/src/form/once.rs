@@ -1,4 +1,4 @@
-//! A form that does what it does once, however often it is sent.
+//! Protects forms against double submission.
 
 use leptos::prelude::*;
 use service::{Caller, Error, Idempotency, System};
@@ -7,24 +7,24 @@ use uuid::Uuid;
 use crate::Refused;
 use crate::kit::Script;
 
-/// The hidden field `once`: the key of this rendering of a form. A second click, or a page that is sent again, then
-/// repeats nothing (`service::Idempotency::of_form`).
+/// Renders the hidden `once` field with a new idempotency key. A double click or a resubmitted page sends the same key,
+/// so the action isn't repeated (see `service::Idempotency::of_form`).
 #[component]
 pub fn Once() -> impl IntoView {
     view! { <input type="hidden" name="once" value=Uuid::new_v4().to_string() /> }
 }
 
-/// The script with which no form of the page is sent by a second click.
+/// Loads the script that stops a second click from submitting a form again.
 #[component]
 pub fn OnceScript() -> impl IntoView {
     view! { <Script name="send-once.js" text=include_str!("../../../public/send-once.js") /> }
 }
 
-/// What the same form made before, where that is why it is refused now. What the first click left for the next page, such
-/// as a new secret, is still there: end with [`done`](super::done) and no notice.
+/// Returns the ID of the item that an earlier submission with the same key created, or fails with `refused` if there
+/// was none.
 ///
-/// # Errors
-/// `refused`, where the form made nothing yet.
+/// The flash data of the first submission, such as a new secret, is still in the session. To preserve it, finish with
+/// [`redirect_with_notice`](super::redirect_with_notice) and an empty notice.
 pub async fn made_before(
     system: &System,
     caller: &Caller,

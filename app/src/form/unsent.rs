@@ -1,4 +1,4 @@
-//! Forms that their writer submitted when their session had ended.
+//! Forms that were submitted after the user's session had expired.
 
 use governance::Timestamp;
 use governance::ids::{LoginId, OrganizationId};
@@ -6,23 +6,23 @@ use serde::{Deserialize, Serialize};
 
 use super::Refusal;
 
-/// A form that was refused because its writer is logged out. The browser's session keeps it until they log in again; then
-/// its page shows it with everything that was typed. No one else ever sees it.
+/// A form that was refused because its author was logged out. The browser's session stores it until the same user logs
+/// in again, and its page then restores the input. No one else can see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unsent {
-    /// The writer.
+    /// The author's login.
     pub login: LoginId,
-    /// The organization that the writer had open.
+    /// The organization that the author was working in.
     pub organization: OrganizationId,
-    /// The path of the page that the form stands on.
+    /// The path of the form's page.
     pub page: String,
-    /// When it was submitted.
+    /// The time of the submission.
     pub at: Timestamp,
-    /// The form.
+    /// The form's URL and submitted values.
     pub refusal: Refusal,
 }
 
 impl Unsent {
-    /// Where the session keeps a list of them.
+    /// The session key of the list of unsent forms.
     pub const KEY: &str = "unsent";
 }

@@ -1,4 +1,4 @@
-//! What the preview of the policy editor knows of the organization: fetched once a page.
+//! The organization data that the policy preview needs, fetched once per page.
 
 use std::sync::Arc;
 
@@ -17,11 +17,12 @@ use crate::form;
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::studio::LoadStudio;
 
-/// The facts, once they are there. Call it from an effect: the server never fetches them.
+/// Starts fetching the facts, and returns a signal that is set when they arrive. Call this from an effect, so that it
+/// never runs on the server.
 pub(super) fn fetch() -> RwSignal<Option<Arc<Known>>> {
     let known = RwSignal::new(None);
     spawn_local(async move {
-        // Without them the server goes on drawing the preview, and its button keeps working.
+        // If the fetch fails, the server keeps rendering the preview, and the preview button still works.
         if let Some(facts) = load().await {
             known.set(Some(Arc::new(Known::of(facts))));
         }
@@ -29,10 +30,10 @@ pub(super) fn fetch() -> RwSignal<Option<Arc<Known>>> {
     known
 }
 
-/// Asks the server for the facts. Not by `load_studio`: what Leptos makes of it for the browser can also send arguments and
-/// read refusals, so the wasm would be larger.
+/// Requests the facts with a plain `fetch`. The client that Leptos generates for `load_studio` also encodes arguments
+/// and decodes refusals, which would make the wasm larger.
 async fn load() -> Option<StudioFacts> {
-    // The path below which the server stands, if its public address has one.
+    // The server's base path, if its public URL has one.
     let base = document().document_element().and_then(|page| page.get_attribute("data-base")).unwrap_or_default();
     let post = RequestInit::new();
     post.set_method("POST");
@@ -42,12 +43,13 @@ async fn load() -> Option<StudioFacts> {
     serde_json::from_str(&facts.as_string()?).ok()
 }
 
-/// The facts as the rules want them.
+/// The organization's facts, converted to the types that policy evaluation uses.
 pub(super) struct Known {
     roster: Roster,
     actions: Actions,
     facts: StudioFacts,
-    /// The browser's clock when they came, in milliseconds. Only its pace is trusted.
+    /// The browser's clock when the facts arrived, in milliseconds. Only elapsed time is used, because the clock can be
+    /// wrong.
     fetched: f64,
 }
 
@@ -56,7 +58,7 @@ impl Known {
         Self { roster: facts.roster(), actions: facts.actions(), facts, fetched: Date::now() }
     }
 
-    /// What a form says, by the server's time.
+    /// Validates and previews the form's values, using the server's time.
     pub(super) fn draft(&self, form: PolicyForm) -> Draft {
         let new_teams = form.new_team_names();
         let roster = if new_teams.is_empty() { self.roster.clone() } else { self.facts.roster_with(&new_teams) };
@@ -64,7 +66,7 @@ impl Known {
     }
 
     fn now(&self) -> Timestamp {
-        #[expect(clippy::cast_possible_truncation, reason = "a page is not open for a million years")]
+        #[expect(clippy::cast_possible_truncation, reason = "the milliseconds since the page was loaded fit in an i64")]
         let passed = (Date::now() - self.fetched) as i64;
         self.facts.now + chrono::TimeDelta::milliseconds(passed)
     }

@@ -1,7 +1,7 @@
-//! What is wrong with the fields of the policy editor, beside them, while they are filled in.
+//! Shows validation errors next to the policy editor's fields while the user types.
 //!
-//! The fields are the server's HTML, and no island is around them: errors are put there and taken away by hand, with the
-//! ids and attributes that [`crate::kit::Field`] and the groups of choices give them.
+//! The fields are server-rendered and outside any island, so this module edits the DOM directly. It uses the same IDs
+//! and attributes as [`crate::kit::Field`] and the choice groups.
 
 use std::collections::BTreeSet;
 
@@ -13,31 +13,32 @@ use leptos::web_sys::Element;
 use crate::components::studio::{LABELS, in_labels};
 use crate::kit::error_summary::default_title;
 
-/// The id of the error, without `-error`, of which all others are copies.
+/// The ID, without the `-error` suffix, of the hidden element that is cloned for each new error.
 pub(super) const SAMPLE: &str = "field-error-sample";
 
-/// Which fields may be complained of.
+/// Tracks which fields can show a validation error.
 pub(super) struct Marks {
-    /// The selector of the list of errors above the form's fields. Other notices there aren't alerts.
+    /// The CSS selector of the error summary above the fields. It's the only notice there with the `alert` role.
     summary: String,
-    /// Those that the server complained of.
+    /// Fields that the server rendered with an error.
     told: BTreeSet<&'static str>,
-    /// Those that the rules complained of in what the server was sent: of others they know nothing.
+    /// Fields for which the validation that also runs in the browser failed initially. The other server errors can't be
+    /// rechecked here.
     known: BTreeSet<String>,
-    /// Those that somebody has filled in since.
+    /// Fields that the user has edited since the page was rendered.
     touched: BTreeSet<String>,
 }
 
 impl Marks {
-    /// The fields as the server rendered them; `first` is what the rules said of them then.
+    /// Reads the server-rendered errors from the page. `initial` is the validation result for the rendered values.
     pub(super) fn new(form: &str, first: &FieldErrors) -> Self {
         let told = LABELS.map(|(field, _)| field).into_iter().filter(|field| line(field).is_some()).collect();
         let known = first.0.iter().map(|error| error.field.clone()).collect();
         Self { summary: format!("form#{form} > .notice[role=alert]"), told, known, touched: BTreeSet::new() }
     }
 
-    /// Notes that the control of this name is being filled in. Nobody is told of half of what they write, so a field
-    /// that was in order counts only once it is `left`.
+    /// Records that the user edited a control. To avoid errors for half-typed values, a field without a server error
+    /// only counts once the change is `committed`, such as by leaving the field.
     pub(super) fn touch(&mut self, control: &str, left: bool) {
         let field = control.strip_suffix("[]").or_else(|| control.strip_suffix(".more")).unwrap_or(control);
         if left || self.told.contains(field) {
@@ -45,12 +46,12 @@ impl Marks {
         }
     }
 
-    /// Shows what is wrong now, at those fields that were filled in or complained of before.
+    /// Shows the current errors on the fields that were edited or had a server error.
     pub(super) fn show(&self, problems: &FieldErrors) {
         for (field, label) in LABELS {
             let (told, touched) = (self.told.contains(field), self.touched.contains(field));
             let wrong = problems.of(field).filter(|_| told || touched).map(in_labels);
-            // What only the server could find fault with is in order once it is another.
+            // An error that only the server can detect stays until the user edits the field.
             if wrong.is_none() && told && !touched && !self.known.contains(field) {
                 continue;
             }
@@ -62,7 +63,7 @@ impl Marks {
         self.count();
     }
 
-    /// The line above the form that leads to a field: what is wrong with it, or out of sight.
+    /// Updates a field's entry in the error summary, or hides the entry if the field is now valid.
     fn list(&self, field: &str, wrong: Option<&str>) {
         let Some(link) = found(&format!("{} [href='#{field}']", self.summary)) else { return };
         if wrong.is_some() {
@@ -73,7 +74,7 @@ impl Marks {
         }
     }
 
-    /// How many lines are left above the form.
+    /// Updates the error count in the summary's title, and hides the summary if it has no visible entries.
     fn count(&self) {
         let (Some(summary), Some(list)) = (found(&self.summary), found(&format!("{} ul", self.summary))) else {
             return;
@@ -92,12 +93,12 @@ impl Marks {
     }
 }
 
-/// Puts an error beside a field, or takes it away.
+/// Adds, updates or removes the error message next to a field.
 fn mark(field: &str, wrong: Option<&str>) {
     let Some(control) = document().get_element_by_id(field) else { return };
     let around = |selector: &str| control.closest(selector).ok().flatten();
     let group = around("fieldset.choices");
-    // Check boxes and radio buttons are described as a group, what is typed into by itself.
+    // For checkboxes and radio buttons, the error describes the group. For text inputs, it describes the control.
     let described = group.clone().filter(|group| !group.class_list().contains("picker"));
     match &described {
         Some(group) => {
@@ -145,7 +146,7 @@ fn found(selector: &str) -> Option<Element> {
 }
 
 fn attribute(of: &Element, name: &str, value: Option<&str>) {
-    // Neither can fail: the names are ours.
+    // These calls only fail for invalid attribute names, and all names here are constants.
     let _ = match value {
         Some(value) => of.set_attribute(name, value),
         None => of.remove_attribute(name),

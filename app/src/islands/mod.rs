@@ -1,5 +1,6 @@
-//! What reacts in the browser. Everything an island needs comes to it as props, which the reader can
-//! see: never put there what they may not.
+//! Islands: components that are hydrated and run in the browser.
+//!
+//! An island's props are sent to the browser, so never pass data that the user isn't allowed to see.
 
 mod facts;
 mod marks;
@@ -7,9 +8,9 @@ pub mod studio;
 
 use leptos::prelude::*;
 
-/// The value for an island's `data-hydrated` attribute: `"true"` once it reacts, absent before.
+/// Returns the value of an island's `data-hydrated` attribute: `"true"` after hydration, and absent before.
 ///
-/// The tests wait for it, and `style/` may use it for what makes no sense without script.
+/// Tests wait for the attribute, and `style/` can use it to hide controls that need JavaScript.
 pub fn hydrated() -> impl Fn() -> Option<&'static str> + Copy + Send + 'static {
     let ready = RwSignal::new(false);
     Effect::new(move |_| ready.set(true));

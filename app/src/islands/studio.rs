@@ -1,4 +1,4 @@
-//! The live preview of a policy: the rules themselves, run in the browser.
+//! The live policy preview, which runs policy validation and evaluation in the browser.
 
 use std::time::Duration;
 
@@ -19,19 +19,19 @@ use crate::kit::{Button, Glyph, Size};
 use crate::server_functions::policies::form::PolicyForm;
 use crate::server_functions::policies::preview::PreviewPolicy;
 
-/// How long the preview waits for the next key.
+/// The pause in typing after which the preview is updated.
 const PAUSE: Duration = Duration::from_millis(120);
 
-/// Shows what the policy in the form would do, and what is wrong beside its fields, anew whenever one changes; nothing is
-/// asked of the server but the facts, once. Without script a button posts the form, and the server draws the same.
+/// Updates the policy preview and the inline errors whenever a field changes. It only calls the server once, to fetch
+/// the facts. Without JavaScript, a button posts the form and the server renders the same preview.
 ///
-/// `data-drawn` appears with the first preview that the island draws itself. Until then `public/server-preview.js` gets
-/// previews from the server. So a form that is half typed when the wasm arrives keeps its last preview.
+/// `data-drawn` is set when the island renders its first preview. Until then, `public/server-preview.js` fetches
+/// previews from the server, so a form that is half filled in when the wasm loads keeps its last preview.
 #[island]
 pub fn Studio(
-    /// The id of the form.
+    /// The form's element ID.
     form: String,
-    /// What the form said as it was rendered.
+    /// The draft for the form's initial values.
     first: Draft,
 ) -> impl IntoView {
     let hydrated = hydrated();
@@ -53,7 +53,7 @@ pub fn Studio(
                 marks.with_value(|marks| marks.show(&next.problems));
                 draft.update(|draft| {
                     draft.problems = next.problems;
-                    // What cannot be read for a moment, while it is typed, takes nothing away.
+                    // Keep the last preview while the input is temporarily invalid.
                     draft.preview = next.preview.or_else(|| draft.preview.take());
                 });
                 if readable {
@@ -63,7 +63,7 @@ pub fn Studio(
         };
         let typed = ArcTrigger::new();
         let mut soon = debounce(PAUSE, read);
-        // A browser that comes back to the page fills the form by itself, so the first look is at the form, too.
+        // Browsers restore form values on back navigation, so read the form once even without an input event.
         Effect::new({
             let typed = typed.clone();
             move |_| {
@@ -76,7 +76,7 @@ pub fn Studio(
         let id = id.clone();
         let filled_in = move |event: &Event, left: bool| {
             let field = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-            // Not by the form's property `id`: a field of that name would stand before it.
+            // Don't use the form's `id` property, because a field named `id` would shadow it.
             let within = |field: &Element| field.closest(&format!("form#{id}")).is_ok_and(|form| form.is_some());
             if let Some(field) = field.filter(within) {
                 marks.update_value(|marks| marks.touch(&field.get_attribute("name").unwrap_or_default(), left));
@@ -103,7 +103,7 @@ pub fn Studio(
     }
 }
 
-/// The button that posts the form with this id. The page comes back with the preview.
+/// Renders the button that posts the form with ID `form`, to get a preview from the server.
 pub(crate) fn preview_button(form: String, hidden: Signal<bool>) -> AnyView {
     view! {
         <div hidden=move || hidden.get()>
@@ -113,7 +113,7 @@ pub(crate) fn preview_button(form: String, hidden: Signal<bool>) -> AnyView {
     .into_any()
 }
 
-/// What the form says now.
+/// Reads the form's current values from the DOM.
 fn fields(form: &str) -> Option<PolicyForm> {
     let form: HtmlFormElement = document().get_element_by_id(form)?.dyn_into().ok()?;
     let fields = FormData::new_with_form(&form).ok()?;

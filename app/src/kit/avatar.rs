@@ -1,10 +1,10 @@
-//! People as initials.
+//! Avatars that show a person's initials.
 
 use leptos::prelude::*;
 
 use super::classes;
 
-/// How many hues `style/kit/badges.css` has.
+/// The number of `hue-*` classes in `style/kit/badges.css`.
 const HUES: usize = 6;
 
 fn initials(name: &str) -> String {
@@ -14,15 +14,14 @@ fn initials(name: &str) -> String {
     first.into_iter().chain(last).flat_map(char::to_uppercase).collect()
 }
 
-/// The same name has the same hue everywhere.
+/// Derives a hue from the name, so that a person has the same colour everywhere.
 fn hue(name: &str) -> usize {
     name.bytes().fold(7_usize, |sum, byte| sum.wrapping_mul(31).wrapping_add(usize::from(byte))) % HUES
 }
 
-/// A person's initials. Decoration: the name stands beside it.
+/// Shows a person's initials. It's hidden from screen readers, so show the name next to it.
 #[component]
 pub fn Avatar(
-    /// The person's name.
     #[prop(into)]
     name: String,
     /// `avatar-sm` or `avatar-lg`.
@@ -33,10 +32,9 @@ pub fn Avatar(
     view! { <span class=classes(&["avatar", &hue, &class]) aria-hidden="true">{initials(&name)}</span> }
 }
 
-/// A person: initials and name.
+/// Shows an avatar followed by the name.
 #[component]
 pub fn Person(
-    /// The person's name.
     #[prop(into)]
     name: String,
 ) -> impl IntoView {

@@ -1,25 +1,22 @@
-//! Small marks: states, counts, names of things.
+//! Small inline labels: status badges, counters and chips.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, Tone, classes};
 
-/// A state: colour, icon and word together.
+/// Shows a status with a colour, an icon and a label.
 #[component]
 pub fn Badge(
-    /// Its colour.
     #[prop(optional)]
     tone: Tone,
-    /// Its icon.
     #[prop(optional)]
     icon: Option<Glyph>,
-    /// Beside the title of a page.
+    /// Uses the large style, for a badge next to a page title.
     #[prop(optional)]
     large: bool,
-    /// Without a frame, for lists where a frame on every line would shout.
+    /// Omits the border, which would be distracting on every row of a list.
     #[prop(optional)]
     plain: bool,
-    /// The word.
     children: Children,
 ) -> impl IntoView {
     let size = if large { "badge-lg" } else { "" };
@@ -27,15 +24,15 @@ pub fn Badge(
     view! { <span class=class>{icon.map(|glyph| view! { <Icon glyph /> })} <span>{children()}</span></span> }
 }
 
-/// How many, in a tab or beside a heading.
+/// Shows a counter in a tab or next to a heading.
 #[component]
 pub fn Count(
-    /// The figure; above 99 it reads "99+".
+    /// Values above 99 are shown as "99+".
     value: u64,
-    /// It waits for the reader.
+    /// Highlights the counter, for items that need the user's attention.
     #[prop(optional)]
     accent: bool,
-    /// The name by which `public/live.js` finds the figure, where it changes while the page is read.
+    /// The name under which `public/live.js` updates the counter while the page is open.
     #[prop(optional)]
     live: Option<&'static str>,
 ) -> impl IntoView {
@@ -43,16 +40,13 @@ pub fn Count(
     view! { <span class=if accent { "count count-accent" } else { "count" } data-count=live>{text}</span> }
 }
 
-/// The name of a thing: a team, a role, a resource. With an `href` it leads there.
+/// Shows the name of an item such as a team, a role or a resource. With an `href`, it's a link.
 #[component]
 pub fn Chip(
-    /// What kind of thing it is.
     #[prop(optional)]
     icon: Option<Glyph>,
-    /// Where it leads.
     #[prop(into, optional)]
     href: String,
-    /// Its name.
     children: Children,
 ) -> impl IntoView {
     let content = view! { {icon.map(|glyph| view! { <Icon glyph /> })} <span>{children()}</span> };

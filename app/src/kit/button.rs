@@ -1,26 +1,25 @@
-//! Buttons, and links that look like them.
+//! Buttons, and links styled as buttons.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, classes, given};
 
-/// How much a button asks for attention. A page has one primary button.
+/// The visual emphasis of a button. A page has one primary button.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Variant {
-    /// The one thing to do here.
+    /// The page's main action.
     Primary,
-    /// Everything else.
     #[default]
     Secondary,
-    /// Does the destructive thing. It names what it does.
+    /// Performs a destructive action. The label must name that action.
     Danger,
-    /// Leads to the destructive thing: opens the confirmation.
+    /// Starts a destructive action, such as by opening its confirmation dialog.
     DangerQuiet,
-    /// No frame: cancel, back, tools in a row.
+    /// Has no border. Used for "Cancel", "Back" and row actions.
     Ghost,
 }
 
-/// How tall a button is. All are 44 px where fingers are used.
+/// The height of a button. On touch screens, all sizes are 44 px.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Size {
     /// 28 px, in tables and card headers.
@@ -28,7 +27,7 @@ pub enum Size {
     /// 32 px.
     #[default]
     Medium,
-    /// 40 px: decisions, login.
+    /// 40 px, for review decisions and login.
     Large,
 }
 
@@ -50,7 +49,8 @@ fn class_of(variant: Variant, size: Size, wide: bool, icon_only: bool, class: &s
     classes(&["btn", variant, size, wide, icon_only, class])
 }
 
-/// Whether a form must not be submitted with this button by accident: it destroys something, or decides by its value.
+/// Returns whether a button must be protected from accidental submission, because it's destructive or submits a
+/// decision as its value.
 fn decides(variant: Variant, name: &str) -> bool {
     match variant {
         Variant::Danger => true,
@@ -59,8 +59,8 @@ fn decides(variant: Variant, name: &str) -> bool {
     }
 }
 
-/// Stands before a button that decides. Enter in a field presses the first button of its form: this one, which does
-/// nothing, with and without JavaScript.
+/// An invisible no-op submit button that precedes a protected button. Pressing Enter in a field activates the form's
+/// first submit button, which is then this one. Works with and without JavaScript.
 #[component]
 fn EnterGuard(form: String) -> impl IntoView {
     view! {
@@ -76,49 +76,46 @@ fn EnterGuard(form: String) -> impl IntoView {
     }
 }
 
-/// A button. It submits the form it stands in, unless it `opens` or `closes` a dialog or menu.
+/// A button that submits its form, unless it `opens` or `closes` a dialog or menu.
 #[component]
 pub fn Button(
-    /// How much it asks for attention.
     #[prop(optional)]
     variant: Variant,
-    /// How tall it is.
     #[prop(optional)]
     size: Size,
-    /// An icon before the words.
+    /// An icon before the text.
     #[prop(optional)]
     icon: Option<Glyph>,
-    /// Its words for a screen reader; with an icon and no children they are its only words.
+    /// The accessible name. An icon-only button needs one.
     #[prop(into, optional)]
     label: String,
-    /// As wide as what it stands in.
+    /// Fills the container's width.
     #[prop(optional)]
     wide: bool,
-    /// The field it sends when pressed.
+    /// The name of the form field that the button submits.
     #[prop(into, optional)]
     name: String,
-    /// The value of that field.
+    /// The value submitted under `name`.
     #[prop(into, optional)]
     value: String,
-    /// The id of the form it submits, if it stands outside of it.
+    /// The ID of the form to submit, if the button is outside that form.
     #[prop(into, optional)]
     form: String,
-    /// The id of the [`Dialog`](super::Dialog) it opens.
+    /// The ID of the [`Dialog`](super::Dialog) to open.
     #[prop(into, optional)]
     opens: String,
-    /// The id of the dialog it closes.
+    /// The ID of the dialog to close.
     #[prop(into, optional)]
     closes: String,
-    /// Not now. A word beside it should say why.
+    /// Disables the button. Text next to it should explain why.
     #[prop(into, optional)]
     disabled: Signal<bool>,
-    /// Enter in a field must not press it, as it must not press those that destroy something or send a value.
+    /// Stops Enter in a field from activating the button. Destructive and decision buttons are always protected.
     #[prop(optional)]
     guarded: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    /// Its words.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
@@ -146,31 +143,27 @@ pub fn Button(
     }
 }
 
-/// A link that looks like a button: it goes somewhere and changes nothing.
+/// A link styled as a button, for navigation that changes nothing.
 #[component]
 pub fn LinkButton(
-    /// Where it goes.
     #[prop(into)]
     href: String,
-    /// How much it asks for attention.
     #[prop(optional)]
     variant: Variant,
-    /// How tall it is.
     #[prop(optional)]
     size: Size,
-    /// An icon before the words.
+    /// An icon before the text.
     #[prop(optional)]
     icon: Option<Glyph>,
-    /// Its words for a screen reader, if it has an icon only.
+    /// The accessible name. An icon-only link needs one.
     #[prop(into, optional)]
     label: String,
-    /// As wide as what it stands in.
+    /// Fills the container's width.
     #[prop(optional)]
     wide: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    /// Its words.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

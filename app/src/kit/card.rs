@@ -4,10 +4,8 @@ use leptos::prelude::*;
 
 use super::{classes, given};
 
-/// A card.
 #[component]
 pub fn Card(
-    /// What stands in its header.
     #[prop(into, optional)]
     title: String,
     /// A sentence below the title.
@@ -16,19 +14,16 @@ pub fn Card(
     /// Buttons at the end of the header.
     #[prop(optional)]
     actions: Option<AnyView>,
-    /// A line at the bottom.
     #[prop(optional)]
     footer: Option<AnyView>,
-    /// The content reaches the edges: lists, tables, diffs.
+    /// Removes the body's padding, for lists, tables and diffs.
     #[prop(optional)]
     flush: bool,
-    /// Its id.
     #[prop(into, optional)]
     id: String,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    /// What it holds.
     children: Children,
 ) -> impl IntoView {
     let header = (!title.is_empty()).then(|| {

@@ -1,4 +1,4 @@
-//! Check boxes and radio buttons, alone and in groups.
+//! Checkboxes and radio buttons, single and in groups.
 
 use leptos::prelude::*;
 use words::view;
@@ -9,56 +9,50 @@ use super::{
     given,
 };
 
-/// One thing that can be chosen, in a group or a [`Select`](super::Select).
+/// An option of a checkbox group, a radio group or a [`Select`](super::Select).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Choice {
-    /// What the form sends.
     pub value: String,
-    /// What the reader sees.
     pub label: String,
-    /// A sentence below the label; not shown in a select.
+    /// Help text below the label. A select doesn't show it.
     pub hint: String,
-    /// The heading it stands under; those of one group stand next to each other.
+    /// The heading of the option's group. Options of the same group must be adjacent.
     pub group: String,
 }
 
 impl Choice {
-    /// A choice with a value and a label.
     pub fn new(value: impl Into<String>, label: impl Into<String>) -> Self {
         Self { value: value.into(), label: label.into(), ..Self::default() }
     }
 
-    /// With a sentence below the label.
     #[must_use]
     pub fn hint(self, hint: impl Into<String>) -> Self {
         Self { hint: hint.into(), ..self }
     }
 
-    /// Under a heading.
     #[must_use]
     pub fn group(self, group: impl Into<String>) -> Self {
         Self { group: group.into(), ..self }
     }
 }
 
-/// How the choices of a group stand.
+/// The layout of a group's options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ChoiceLayout {
-    /// Below each other.
+    /// A vertical list.
     #[default]
     List,
-    /// In as many columns as there is room for.
+    /// As many columns as fit.
     Columns,
-    /// In one line.
+    /// A single line.
     Inline,
-    /// As cards with a sentence in each.
+    /// Cards that each show their hint.
     Cards,
-    /// As a strip of toggles: days of the week.
+    /// A strip of toggles, such as for the days of the week.
     Strip,
-    /// In columns within a box that scrolls when there are many.
+    /// Columns in a box that scrolls if there are many options.
     Scroll,
-    /// In columns, each group folded below its heading until it is opened, but for the first and those of which
-    /// something is chosen.
+    /// Columns in collapsible groups. The first group and groups with a selected option start expanded.
     Folded,
 }
 
@@ -76,25 +70,21 @@ impl ChoiceLayout {
     }
 }
 
-/// One check box with its label.
+/// A single checkbox with its label.
 #[component]
 pub fn Checkbox(
-    /// The form field.
     #[prop(into)]
     name: String,
-    /// What it says.
     #[prop(into)]
     label: String,
-    /// What the form sends when it is checked.
+    /// The value submitted if the box is checked.
     #[prop(default = "true".to_owned(), into)]
     value: String,
-    /// Whether it is checked.
     #[prop(optional)]
     checked: bool,
-    /// A sentence below the label.
+    /// Help text below the label.
     #[prop(into, optional)]
     hint: String,
-    /// Cannot be changed here.
     #[prop(optional)]
     disabled: bool,
 ) -> impl IntoView {
@@ -106,60 +96,46 @@ pub fn Checkbox(
     }
 }
 
-/// Any number of choices under one legend; the form sends the field once for each.
+/// A group of checkboxes under one legend. The form submits the field once per checked box.
 #[component]
 pub fn CheckboxGroup(
-    /// The form field. A list in a server function is posted as `name[]`; ids and errors go without the brackets.
+    /// The form field's name. Use `name[]` for a server function's list argument. IDs and errors omit the brackets.
     #[prop(into)]
     name: String,
-    /// What stands above.
     #[prop(into)]
     legend: String,
-    /// What can be chosen.
     choices: Vec<Choice>,
-    /// The values that are chosen.
     #[prop(optional)]
     selected: Vec<String>,
-    /// One sentence of help.
     #[prop(into, optional)]
     hint: String,
-    /// What is wrong with the choice.
     #[prop(into, optional)]
     error: MaybeProp<String>,
-    /// At least one is needed.
+    /// Marks the group as needing at least one selection.
     #[prop(optional)]
     required: bool,
-    /// How the choices stand.
     #[prop(optional)]
     layout: ChoiceLayout,
 ) -> impl IntoView {
     group("checkbox", name, legend, choices, selected, hint, error, required, layout)
 }
 
-/// One choice out of several, under one legend.
+/// A group of radio buttons under one legend.
 #[component]
 pub fn RadioGroup(
-    /// The form field.
     #[prop(into)]
     name: String,
-    /// What stands above.
     #[prop(into)]
     legend: String,
-    /// What can be chosen.
     choices: Vec<Choice>,
-    /// The value that is chosen.
     #[prop(into, optional)]
     selected: String,
-    /// One sentence of help.
     #[prop(into, optional)]
     hint: String,
-    /// What is wrong with the choice.
     #[prop(into, optional)]
     error: MaybeProp<String>,
-    /// One must be chosen.
     #[prop(optional)]
     required: bool,
-    /// How the choices stand.
     #[prop(optional)]
     layout: ChoiceLayout,
 ) -> impl IntoView {
@@ -205,11 +181,11 @@ fn group(
     fieldset(class, options.bare, legend, hint, error, required, groups)
 }
 
-/// The options of one field, in groups or as a tree.
+/// Renders the inputs of one form field, and numbers their IDs.
 pub(super) struct Options {
     kind: &'static str,
     name: String,
-    /// The name without brackets: for ids and errors.
+    /// The name without `[]`, used for IDs and errors.
     pub(super) bare: String,
     selected: Vec<String>,
     required: bool,
@@ -222,15 +198,14 @@ impl Options {
         Self { kind, name, bare, selected, required, index: 0 }
     }
 
-    /// Whether any of these is chosen.
     pub(super) fn any_chosen(&self, choices: &[Choice]) -> bool {
         choices.iter().any(|choice| self.selected.contains(&choice.value))
     }
 
-    /// The next one.
+    /// Renders an option and assigns it the next ID.
     pub(super) fn option(&mut self, choice: &Choice) -> impl IntoView + use<> {
         let (kind, required, checked) = (self.kind, self.required, self.selected.contains(&choice.value));
-        // The first control carries the group's id, so that a link in the error summary leads to it.
+        // The first control gets the group's ID, so that the error summary can link to it.
         let id = if self.index == 0 { self.bare.clone() } else { format!("{}-{}", self.bare, self.index) };
         self.index += 1;
         let (name, value, label) = (self.name.clone(), choice.value.clone(), choice.label.clone());
@@ -244,7 +219,7 @@ impl Options {
     }
 }
 
-/// Options under their legend, with the help and what is wrong below.
+/// Wraps rendered options in a `<fieldset>`, with the legend above and the hint and error below.
 pub(super) fn fieldset(
     class: String,
     bare: String,

@@ -1,34 +1,32 @@
-//! Check boxes of which each brings another one along.
+//! Checkboxes that each have a dependent second checkbox.
 
 use leptos::prelude::*;
 
 use super::VisuallyHidden;
 use super::choice::{Choice, Options, fieldset};
 
-/// Any number of choices under one legend, each with a second one of the same value that means something only while the
-/// first is chosen, and is out of sight without it. The form sends both fields once for each that is chosen, the second
-/// also where it is out of sight.
+/// A group of checkboxes, each with a second checkbox of the same value that is only visible while the first is
+/// checked.
+///
+/// The form submits both fields once per checked box, even if the second box is hidden.
 #[component]
 pub fn CheckboxPairs(
-    /// The form field of the first, as `name[]`; ids go without the brackets.
+    /// The first checkbox's field name, as `name[]`. IDs omit the brackets.
     #[prop(into)]
     name: String,
-    /// What stands above.
     #[prop(into)]
     legend: String,
-    /// What can be chosen.
     choices: Vec<Choice>,
-    /// The values of which the first is chosen.
+    /// The values whose first checkbox is checked.
     selected: Vec<String>,
-    /// The form field of the second, as `name[]`.
+    /// The second checkbox's field name, as `name[]`.
     #[prop(into)]
     second: String,
-    /// What the second says. A screen reader is told of which choice it is.
+    /// The second checkbox's label. Screen readers also hear the first checkbox's label.
     #[prop(into)]
     second_label: String,
-    /// The values of which the second is chosen.
+    /// The values whose second checkbox is checked.
     second_selected: Vec<String>,
-    /// One sentence of help.
     #[prop(into, optional)]
     hint: String,
 ) -> impl IntoView {

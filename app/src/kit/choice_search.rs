@@ -1,23 +1,21 @@
-//! Finding check boxes in a long list.
+//! A search field for long lists of checkboxes.
 
 use leptos::prelude::*;
 use words::view;
 
 use super::Script;
 
-/// From how many choices on there is something to search.
 const MANY: usize = 21;
 
-/// A field that narrows the groups of choices within it while someone types. Shown for many choices only; without
-/// JavaScript all of them stay in sight.
+/// Filters the choice groups inside it as the user types. The field only appears if there are many choices. Without
+/// JavaScript, all choices stay visible.
 #[component]
 pub fn ChoiceSearch(
-    /// What the field says: "Search actions".
+    /// The field's label and placeholder, such as "Search actions".
     #[prop(into)]
     label: String,
-    /// How many choices there are.
+    /// The total number of choices.
     count: usize,
-    /// The choices.
     children: Children,
 ) -> impl IntoView {
     if count < MANY {

@@ -1,45 +1,41 @@
-//! Check boxes in three steps: everything, all of a kind, single ones.
+//! A checkbox tree with three levels: everything, a whole group, and individual items.
 
 use leptos::prelude::*;
 
 use super::Disclosure;
 use super::choice::{Choice, Options, fieldset};
 
-/// A choice that stands for several, and these.
+/// A group in a [`CheckboxTree`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Branch {
-    /// All of them.
+    /// The choice that covers the whole group.
     pub all: Choice,
-    /// Each of them; shown while `all` is not chosen.
+    /// The individual choices, shown while `all` is unchecked.
     pub single: Vec<Choice>,
 }
 
-/// Any number of choices under one legend, of which some stand for others: those are out of sight while what
-/// stands for them is chosen. The form sends the field once for each that is chosen, also those out of sight.
+/// A tree of checkboxes under one legend. Checking a parent hides its children.
+///
+/// The form submits the field once per checked box, including hidden ones.
 #[component]
 pub fn CheckboxTree(
-    /// The form field, as `name[]`; ids and errors go without the brackets.
+    /// The form field's name, as `name[]`. IDs and errors omit the brackets.
     #[prop(into)]
     name: String,
-    /// What stands above.
     #[prop(into)]
     legend: String,
-    /// What stands for everything.
+    /// The root choice, which covers all branches.
     everything: Choice,
-    /// What stands for some.
     branches: Vec<Branch>,
-    /// The values that are chosen.
     selected: Vec<String>,
-    /// The words that open the single ones.
+    /// The label of the toggle that expands a branch.
     #[prop(into)]
     unfold: String,
-    /// One sentence of help.
     #[prop(into, optional)]
     hint: String,
-    /// What is wrong with the choice.
     #[prop(into, optional)]
     error: MaybeProp<String>,
-    /// At least one is needed.
+    /// Marks the tree as needing at least one selection.
     #[prop(optional)]
     required: bool,
 ) -> impl IntoView {
@@ -66,7 +62,7 @@ pub fn CheckboxTree(
     fieldset("choices choice-tree".to_owned(), options.bare, legend, hint, error, required, tree)
 }
 
-/// A label as it stands within a sentence: "teams", but "API tokens".
+/// Lowercases a label's first letter unless it starts an acronym: "teams", but "API tokens".
 fn within(label: &str) -> String {
     let mut chars = label.chars();
     match (chars.next(), chars.as_str().starts_with(char::is_uppercase)) {

@@ -1,31 +1,29 @@
-//! Text that a machine reads.
+//! Inline code and code blocks.
 
 use leptos::prelude::*;
 
 use super::{classes, given};
 
-/// A name, a digest, a key within a sentence.
+/// Inline code, such as a name, a digest or a key.
 #[component]
 pub fn Code(
-    /// The text.
     children: Children,
 ) -> impl IntoView {
     view! { <code class="code-inline">{children()}</code> }
 }
 
-/// A block of code, which scrolls when it is long, and can be scrolled with the keyboard.
+/// A code block that scrolls if it's long, also by keyboard.
 #[component]
 pub fn CodeBlock(
-    /// The text.
     #[prop(into)]
     text: String,
-    /// What it is, for screen readers.
+    /// The accessible name.
     #[prop(into)]
     label: String,
-    /// Breaks long lines instead of scrolling sideways.
+    /// Wraps long lines instead of scrolling sideways.
     #[prop(optional)]
     wrap: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {

@@ -1,43 +1,39 @@
-//! Controls that take text.
+//! Text input controls.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, classes, escaped, field::FieldContext, given};
 
-/// One line of text, or any other `<input>` that looks like one (`kind`: email, password, date, url…).
+/// A single-line `<input>`, such as for text, an email address, a password, a date or a URL.
 #[component]
 pub fn TextInput(
-    /// The `type` of the input.
+    /// The input's `type` attribute.
     #[prop(default = "text")]
     kind: &'static str,
-    /// The form field; inside a [`Field`](super::Field) it is the field's.
+    /// Defaults to the name of the surrounding [`Field`](super::Field).
     #[prop(into, optional)]
     name: String,
-    /// Its id; the field's, or the name.
+    /// Defaults to the surrounding field's ID, or else to the name.
     #[prop(into, optional)]
     id: String,
-    /// Its label, where no [`Field`](super::Field) gives one.
+    /// The accessible name, for an input outside a [`Field`](super::Field).
     #[prop(into, optional)]
     label: String,
-    /// What it holds.
     #[prop(into, optional)]
     value: String,
-    /// An example of what goes in. Never the label.
+    /// An example value. Don't use it in place of a label.
     #[prop(into, optional)]
     placeholder: String,
-    /// What a password manager may fill in.
     #[prop(into, optional)]
     autocomplete: String,
-    /// Must be filled in.
     #[prop(optional)]
     required: bool,
-    /// Takes the focus when the page opens.
     #[prop(optional)]
     autofocus: bool,
-    /// Code, identifiers and digests.
+    /// Uses a monospace font, for code, identifiers and digests.
     #[prop(optional)]
     mono: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {
@@ -62,52 +58,51 @@ pub fn TextInput(
     }
 }
 
-/// A whole number. It is a text field on purpose: of a `type="number"` that cannot be read a browser posts nothing, and
-/// the server would take it for empty. What is typed arrives as it is and is told of beside its field.
+/// An input for a whole number.
+///
+/// It's deliberately a text input. Browsers submit nothing for an unparsable `type="number"`, so the server would treat
+/// it as empty instead of reporting an error.
 #[component]
 pub fn NumberInput(
-    /// What it holds.
     #[prop(into, optional)]
     value: String,
 ) -> impl IntoView {
     view! { <TextInput value attr:inputmode="numeric" autocomplete="off" /> }
 }
 
-/// Several lines of text; it grows with what is written.
+/// A multi-line input that grows with its content.
 #[component]
 pub fn TextArea(
-    /// The form field; inside a [`Field`](super::Field) it is the field's.
+    /// Defaults to the name of the surrounding [`Field`](super::Field).
     #[prop(into, optional)]
     name: String,
-    /// Its id; the field's, or the name.
+    /// Defaults to the surrounding field's ID, or else to the name.
     #[prop(into, optional)]
     id: String,
-    /// Its label, where no [`Field`](super::Field) gives one.
+    /// The accessible name, for a text area outside a [`Field`](super::Field).
     #[prop(into, optional)]
     label: String,
-    /// What it holds.
     #[prop(into, optional)]
     value: String,
-    /// An example of what goes in. Never the label.
+    /// An example value. Don't use it in place of a label.
     #[prop(into, optional)]
     placeholder: String,
-    /// How many lines it shows at first.
+    /// The initial height in lines.
     #[prop(default = 3)]
     rows: u32,
-    /// Must be filled in.
     #[prop(optional)]
     required: bool,
-    /// Manifests, diffs, JSON.
+    /// Uses a monospace font and disables spell checking, for manifests, diffs and JSON.
     #[prop(optional)]
     mono: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {
     let field = FieldContext::of_control(id, name, required);
     let described = field.clone();
     let invalid = field.clone();
-    // HTML drops one line break at the very start of a textarea, and what was typed must come back whole.
+    // HTML drops a leading line break in a textarea, so add one to preserve the value.
     let content = if value.starts_with('\n') { format!("\n{value}") } else { value };
     let content = if cfg!(feature = "ssr") { escaped(&content) } else { content };
     view! {
@@ -131,13 +126,11 @@ pub fn TextArea(
 /// The search field of a list.
 #[component]
 pub fn SearchInput(
-    /// The form field.
     #[prop(default = "q".to_owned(), into)]
     name: String,
-    /// Its label, which is also its placeholder.
+    /// The accessible name, also used as the placeholder.
     #[prop(into)]
     label: String,
-    /// What was searched for.
     #[prop(into, optional)]
     value: String,
 ) -> impl IntoView {

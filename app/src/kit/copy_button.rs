@@ -1,4 +1,4 @@
-//! A button that copies a text.
+//! A button that copies text to the clipboard.
 
 use leptos::prelude::*;
 use words::view;
@@ -8,9 +8,7 @@ use super::{Glyph, Icon, Script};
 /// Copies `text` to the clipboard. Disabled without JavaScript.
 #[component]
 pub fn CopyButton(
-    /// What is copied.
     text: String,
-    /// What the button says.
     label: String,
 ) -> impl IntoView {
     view! {
@@ -31,7 +29,7 @@ pub fn CopyButton(
     }
 }
 
-/// The script of the copy buttons of a page.
+/// Loads the script for all copy buttons on a page.
 #[component]
 pub fn CopyScript() -> impl IntoView {
     view! { <Script name="copy-button.js" text=include_str!("../../../public/copy-button.js") /> }

@@ -1,21 +1,20 @@
-//! A question that stands over the page.
+//! A confirmation dialog on top of the page.
 
 use leptos::prelude::*;
 
-/// A dialog. A [`Button`](super::Button) with `opens` set to its id shows it, one with `closes` hides it, and so do
-/// Escape and a click beside it.
+/// A dialog that is opened by a [`Button`](super::Button) with `opens` set to its ID. A button with `closes`, Escape or
+/// a click outside closes it.
 ///
-/// It is a `<dialog>` with the popover attribute: the browser opens it from the button alone, so that it works before
-/// and without JavaScript.
+/// It's a `<dialog>` with the `popover` attribute, so it works without JavaScript.
 #[component]
 pub fn Dialog(
-    /// What the button that opens it names.
+    /// The ID that buttons refer to in `opens` and `closes`.
     #[prop(into)]
     id: String,
-    /// The question; it names what will be done.
+    /// A question that names the action to confirm.
     #[prop(into)]
     title: String,
-    /// The consequences and the form, whose buttons stand in a `<div class="dialog-footer">`.
+    /// The action's consequences and the form. Put the buttons in a `<div class="dialog-footer">`.
     children: Children,
 ) -> impl IntoView {
     let title_id = format!("{id}-title");

@@ -1,25 +1,23 @@
-//! Something that is there, and out of the way.
+//! A collapsible section.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, classes};
 
-/// A line that opens onto more.
+/// A summary line that expands to show more content.
 #[component]
 pub fn Disclosure(
-    /// The line.
     #[prop(into)]
     summary: String,
-    /// Open from the beginning.
+    /// Whether the section starts expanded.
     #[prop(optional)]
     open: bool,
-    /// What the styles show after the line while a choice inside is checked.
+    /// Text that CSS shows after the summary while a checkbox inside is checked.
     #[prop(optional)]
     chosen: Option<&'static str>,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    /// What it opens onto.
     children: Children,
 ) -> impl IntoView {
     view! {

@@ -1,24 +1,22 @@
-//! What a list says when there is nothing in it.
+//! The placeholder for an empty list or page.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, given};
 
-/// Nothing here: why, and the next step.
+/// Explains why there is nothing to show, and offers the next step.
 #[component]
 pub fn EmptyState(
-    /// What would be here.
     icon: Glyph,
-    /// What is so, in a few words.
     #[prop(into)]
     title: String,
-    /// Why, and what to do next.
+    /// The explanation below the title.
     #[prop(into, optional)]
     text: String,
-    /// It is the whole page (not found, forbidden), and its title the page's.
+    /// Renders the title as an `<h1>`, for a whole page such as "not found" or "forbidden".
     #[prop(optional)]
     page: bool,
-    /// The next step.
+    /// Buttons or links for the next step.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

@@ -1,17 +1,17 @@
-//! What is wrong with a form, above it.
+//! The summary of errors above a form.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, given};
 
-/// Every error of a form, each linked to its field. It takes the focus when the page opens, and is nothing when all is
-/// well. An error whose field is empty concerns the form as a whole.
+/// Lists a form's errors, each with a link to its field. Takes the focus when the page loads, and renders nothing if
+/// there are no errors.
 #[component]
 pub fn ErrorSummary(
-    /// Field id and message, in the order of the fields.
+    /// Pairs of field ID and message, in form order. An empty ID marks an error of the whole form.
     #[prop(into)]
     errors: Signal<Vec<(String, String)>>,
-    /// What stands above the list.
+    /// Replaces the default title.
     #[prop(into, optional)]
     title: String,
 ) -> impl IntoView {
@@ -36,7 +36,7 @@ pub fn ErrorSummary(
     }
 }
 
-/// The title of a list in which this many errors name a field, unless the form has its own.
+/// Returns the summary's default title for the given number of invalid fields.
 pub(crate) fn default_title(fields: usize) -> String {
     if fields == 0 { t!(forms.not_submitted).to_owned() } else { t!(forms.fix_fields, count = fields) }
 }

@@ -1,26 +1,24 @@
-//! Terms and what they mean here.
+//! A description list of terms and values.
 
 use leptos::prelude::*;
 
-/// A list of facts: the term at the left, what it is at the right.
+/// A `<dl>` with each term on the left and its value on the right.
 #[component]
 pub fn Facts(
-    /// The term above instead of beside, for narrow columns.
+    /// Puts each term above its value, for narrow columns.
     #[prop(optional)]
     stacked: bool,
-    /// The [`Fact`]s.
+    /// The [`Fact`] entries.
     children: Children,
 ) -> impl IntoView {
     view! { <dl class=if stacked { "facts facts-stacked" } else { "facts" }>{children()}</dl> }
 }
 
-/// One fact.
+/// A term and its value in a [`Facts`] list.
 #[component]
 pub fn Fact(
-    /// The term.
     #[prop(into)]
     term: String,
-    /// What it is.
     children: Children,
 ) -> impl IntoView {
     view! {

@@ -1,10 +1,10 @@
-//! A labelled place in a form: label, hint, control, error.
+//! A form field: a label, a control, a hint and an error.
 
 use leptos::{context::Provider, prelude::*};
 
 use super::{Glyph, Icon, given};
 
-/// What a control needs to know of the [`Field`] it stands in.
+/// The attributes that a control inherits from the surrounding [`Field`].
 #[derive(Clone)]
 pub(crate) struct FieldContext {
     pub(crate) id: String,
@@ -15,7 +15,7 @@ pub(crate) struct FieldContext {
 }
 
 impl FieldContext {
-    /// The field around the caller; a control without one is named by itself.
+    /// Combines a control's own props with those of the surrounding field, if there is one.
     pub(crate) fn of_control(id: String, name: String, required: bool) -> Self {
         let around = use_context::<Self>();
         let name = given(name).or_else(|| around.as_ref().map(|field| field.name.clone())).unwrap_or_default();
@@ -26,18 +26,17 @@ impl FieldContext {
         }
     }
 
-    /// The ids of the hint and the error, as far as they are there.
+    /// Returns the control's `aria-describedby` value: the IDs of its hint and its error, if present.
     pub(crate) fn described_by(&self) -> Option<String> {
         described_by(&self.id, self.has_hint, self.error)
     }
 
-    /// `aria-invalid`, while there is an error.
     pub(crate) fn invalid(&self) -> Option<&'static str> {
         self.error.get().map(|_| "true")
     }
 }
 
-/// The value of `aria-describedby` for a control with this id.
+/// Returns the `aria-describedby` value for the control with this ID.
 pub(crate) fn described_by(id: &str, has_hint: bool, error: MaybeProp<String>) -> Option<String> {
     let hint = has_hint.then(|| format!("{id}-hint"));
     let error = error.get().map(|_| format!("{id}-error"));
@@ -45,31 +44,27 @@ pub(crate) fn described_by(id: &str, has_hint: bool, error: MaybeProp<String>) -
     (!ids.is_empty()).then(|| ids.join(" "))
 }
 
-/// A label with its control, hint and error. The control is the child and finds its id, name and error by itself.
+/// Wraps a control with a label, a hint and an error. The control reads its ID, name and error from the context.
 #[component]
 pub fn Field(
-    /// The name of the form field.
     #[prop(into)]
     name: String,
-    /// What stands above it.
     #[prop(into)]
     label: String,
-    /// The id of the control; the name, unless the page has that twice.
+    /// The control's ID. Defaults to the name, so set it if the name occurs twice on the page.
     #[prop(into, optional)]
     id: String,
-    /// One sentence of help, below the control.
+    /// One sentence of help below the control.
     #[prop(into, optional)]
     hint: String,
-    /// What is wrong with what was entered: a text, an `Option`, or a signal of one.
+    /// The error message, as a string, an `Option` or a signal.
     #[prop(into, optional)]
     error: MaybeProp<String>,
-    /// Must be filled in.
     #[prop(optional)]
     required: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    /// The control.
     children: Children,
 ) -> impl IntoView {
     let id = given(id).unwrap_or_else(|| name.clone());
@@ -88,17 +83,16 @@ pub fn Field(
     }
 }
 
-/// The star of a required field; the control's own `required` says it to a screen reader.
+/// Renders the asterisk of a required field. Screen readers skip it and use the control's `required` attribute.
 pub(crate) fn required_mark() -> impl IntoView {
     view! { <span class="field-required" aria-hidden="true">" *"</span> }
 }
 
-/// The error below a control, while there is one.
+/// Renders the error message below a control, if there is one.
 #[component]
 pub(crate) fn FieldError(
-    /// The id of the control.
+    /// The control's ID.
     id: String,
-    /// What is wrong.
     error: MaybeProp<String>,
 ) -> impl IntoView {
     move || {

@@ -1,21 +1,21 @@
-//! Filters that apply as soon as one changes, and what narrows a list.
+//! Filter forms that apply on every change, and chips for the active filters.
 
 use leptos::prelude::*;
 use words::view;
 
 use super::{Glyph, Icon, LinkButton, Script, Size, Variant, given};
 
-/// Applies the form within it as soon as a control changes, and shows parts of the page anew. Works with
-/// [`Filters`](super::Filters) and with any form of `method="get"` whose button has the class `filters-send`: without
-/// JavaScript that applies them, and otherwise it is hidden.
+/// Submits the form inside it whenever a control changes, and reloads parts of the page.
 ///
-/// The parts hold everything that depends on the filters, [`FilterChips`] too. One that has `data-found` says by it how much
-/// there is. The form stays as it is, but for what in it has an id and `data-part`.
+/// Works with [`Filters`](super::Filters) and with any `method="get"` form whose submit button has the class
+/// `filters-send`. That button is only visible without JavaScript.
+///
+/// The parts must contain everything that depends on the filters, including [`FilterChips`]. A part can report the
+/// number of results in `data-found`. Inside the form, only elements with an ID and `data-part` are reloaded.
 #[component]
 pub fn FilterForm(
-    /// The ids of the parts, separated by spaces.
+    /// The element IDs of the parts to reload, separated by spaces.
     parts: &'static str,
-    /// The form.
     children: Children,
 ) -> impl IntoView {
     view! {
@@ -24,26 +24,24 @@ pub fn FilterForm(
     }
 }
 
-/// A filter that narrows a list.
+/// A filter that is currently applied to a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ActiveFilter {
-    /// What it asks for, such as "Team: SRE".
+    /// The filter's description, such as "Team: SRE".
     pub label: String,
-    /// The address of the list without it.
+    /// The list's URL without this filter.
     pub without: String,
 }
 
 impl ActiveFilter {
-    /// A filter and the address of the list without it.
     pub fn new(label: impl Into<String>, without: impl Into<String>) -> Self {
         Self { label: label.into(), without: without.into() }
     }
 }
 
-/// One filter in a list of them: a link that takes it away.
+/// Shows an active filter as a link that removes it.
 #[component]
 pub fn FilterChip(
-    /// The filter.
     filter: ActiveFilter,
 ) -> impl IntoView {
     view! {
@@ -57,12 +55,11 @@ pub fn FilterChip(
     }
 }
 
-/// What narrows a list, each to be taken away. Nothing where nothing does.
+/// Lists the active filters as removable chips. Renders nothing if there are none.
 #[component]
 pub fn FilterChips(
-    /// The filters.
     filters: Vec<ActiveFilter>,
-    /// The address of the list without any; empty where there is no such link.
+    /// The list's URL without any filters, for the "Clear all" link. Leave it empty to omit the link.
     #[prop(into, optional)]
     clear: String,
 ) -> impl IntoView {

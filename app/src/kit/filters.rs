@@ -1,28 +1,30 @@
-//! What narrows a list.
+//! The filter bar above a list.
 
 use leptos::prelude::*;
 use words::view;
 
 use super::{Button, Count, Glyph, Icon, SearchInput, given};
 
-/// A form whose fields stand in the address, so that a filtered list can be shared and needs no JavaScript. Within a
-/// [`FilterForm`](super::FilterForm) they apply at once. A browser that comes back to the page shows what the server wrote, not
-/// what it remembers.
+/// A GET form, so that a filtered list has a shareable URL and needs no JavaScript. Inside a
+/// [`FilterForm`](super::FilterForm), changes apply immediately.
+///
+/// Autocomplete is off, so that after back navigation the browser shows the server's values instead of restoring its
+/// own.
 #[component]
 pub fn Filters(
-    /// What it filters, for screen readers: "Filter requests".
+    /// The accessible name, such as "Filter requests".
     #[prop(into)]
     label: String,
-    /// The label of a search field (sent as `q`); without it there is none.
+    /// The label of the search field, which is submitted as `q`. Leave it empty to omit the field.
     #[prop(into, optional)]
     search: String,
-    /// What was searched for.
+    /// The current search text.
     #[prop(into, optional)]
     searched: String,
-    /// How many of the fields narrow: given where there are so many that they fold away on a phone.
+    /// The number of active filters. If set, the fields collapse on a phone, so set it for forms with many fields.
     #[prop(optional)]
     active: Option<u64>,
-    /// The selects and dates, each with its `label`, and hidden fields to be kept.
+    /// The selects and date inputs, each with its `label`, and any hidden fields to preserve.
     children: Children,
 ) -> impl IntoView {
     let (shown, folded) = match active {
@@ -39,12 +41,11 @@ pub fn Filters(
     }
 }
 
-/// Fields of a form of filters that fold away where there is little room, with a button of their own at their end.
+/// Filter fields that collapse on narrow screens, followed by their own submit button.
 #[component]
 pub fn FilterFold(
-    /// How many of them narrow.
+    /// The number of active filters.
     active: u64,
-    /// The fields.
     children: Children,
 ) -> impl IntoView {
     view! {

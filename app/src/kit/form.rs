@@ -1,25 +1,23 @@
-//! A form that works before and without JavaScript.
+//! Layout components for forms that work without JavaScript.
 
 use leptos::prelude::*;
 
 use super::{classes, given};
 
-/// A form that posts. The server checks it and answers beside the fields, so the browser's own bubbles stay away.
+/// A POST form. Browser validation is off, because the server validates and shows errors next to the fields.
 #[component]
 pub fn Form(
-    /// Where it posts to.
     #[prop(into)]
     action: String,
-    /// Its id, for a button outside of it.
+    /// The form's ID, for a submit button outside it.
     #[prop(into, optional)]
     id: String,
-    /// Without the gaps of a column of fields: a single button, a menu item.
+    /// Omits the spacing between fields, for a single button or a menu item.
     #[prop(optional)]
     bare: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    /// Fields and buttons.
     children: Children,
 ) -> impl IntoView {
     let class = given(classes(&[if bare { "" } else { "form" }, &class]));
@@ -30,19 +28,17 @@ pub fn Form(
     }
 }
 
-/// Fields that stand side by side where there is room.
+/// Places fields side by side if there is room.
 #[component]
 pub fn FormRow(
-    /// The fields.
     children: Children,
 ) -> impl IntoView {
     view! { <div class="form-row">{children()}</div> }
 }
 
-/// The buttons at the end of a form, the primary one first.
+/// The buttons at the end of a form. Put the primary button first.
 #[component]
 pub fn FormFooter(
-    /// The buttons.
     children: Children,
 ) -> impl IntoView {
     view! { <div class="form-footer">{children()}</div> }

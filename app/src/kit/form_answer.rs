@@ -1,28 +1,27 @@
-//! A part of a page that follows a form.
+//! A page fragment that the server re-renders when a form changes.
 
 use leptos::prelude::*;
 
 use super::{Script, given};
 
-/// A part of a page that the server draws anew from what a form says, whenever a field changes. A server function gives
-/// its HTML, made with [`html`].
+/// A page fragment that is re-rendered from a form's values whenever a field changes. A server function returns its
+/// HTML, built with [`render_fragment`].
 ///
-/// The answer goes into the child with `aria-live`. A child with `data-scripted` is hidden without JavaScript, one with
-/// `data-unscripted` with it. If there is a button of `type="button"`, the part changes only when that is pressed. A
-/// `<template>` holds what shows when no answer comes.
+/// The response goes into the child with `aria-live`. A child with `data-scripted` is only visible with JavaScript, and
+/// one with `data-unscripted` only without. If there is a `type="button"` button, the fragment only updates when that
+/// button is pressed. A `<template>` holds the content to show if the request fails.
 #[component]
 pub fn FormAnswer(
-    /// The id of the form.
+    /// The form's element ID.
     form: &'static str,
-    /// The address of the server function.
+    /// The server function's URL.
     action: &'static str,
-    /// The names of the fields that are sent, separated by spaces; all of them if empty.
+    /// The names of the fields to send, separated by spaces. Leave it empty to send all fields.
     #[prop(into, optional)]
     fields: String,
-    /// How many milliseconds to wait for the next key. Without it, the part changes only when a field is left.
+    /// The debounce delay in milliseconds. If unset, the fragment only updates when a field loses focus.
     #[prop(optional)]
     pause: Option<u32>,
-    /// The part.
     children: Children,
 ) -> impl IntoView {
     view! {
@@ -38,7 +37,7 @@ pub fn FormAnswer(
     }
 }
 
-/// The HTML of a part.
+/// Renders a fragment to an HTML string.
 pub fn html<V: IntoView>(part: impl FnOnce() -> V) -> String {
     Owner::new().with(|| part().to_html())
 }

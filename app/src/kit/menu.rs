@@ -1,27 +1,26 @@
-//! A menu that hangs below its button.
+//! A dropdown menu.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, classes, given};
 
-/// A button and the menu it opens; a native popover, so it works before and without JavaScript.
+/// A button and its dropdown menu. The menu is a native popover, so it works without JavaScript.
 #[component]
 pub fn Menu(
-    /// The id of the menu; once a page.
+    /// The menu's element ID, which must be unique on the page.
     #[prop(into)]
     id: String,
-    /// What the button does: read out after what it shows.
+    /// The button's purpose, which screen readers announce after its visible content.
     #[prop(into)]
     label: String,
-    /// What the button shows.
+    /// The button's visible content.
     button: AnyView,
-    /// The classes of the button.
+    /// The button's CSS classes.
     #[prop(into)]
     class: String,
-    /// Grows towards the start of the line: menus at the right edge.
+    /// Aligns the menu with the end of its button, for menus at the right edge.
     #[prop(optional)]
     end: bool,
-    /// Its items.
     children: Children,
 ) -> impl IntoView {
     view! {
@@ -35,25 +34,23 @@ pub fn Menu(
     }
 }
 
-/// One item of a [`Menu`]: a link with an `href`, otherwise a button that submits the form it stands in.
+/// An item of a [`Menu`]. With an `href` it's a link, and otherwise a button that submits the surrounding form.
 #[component]
 pub fn MenuItem(
-    /// Where it goes.
     #[prop(into, optional)]
     href: String,
-    /// The field it sends.
+    /// The name of the form field that the item submits.
     #[prop(into, optional)]
     name: String,
-    /// The value it sends.
+    /// The value submitted under `name`.
     #[prop(into, optional)]
     value: String,
-    /// An icon before the words.
+    /// An icon before the text.
     #[prop(optional)]
     icon: Option<Glyph>,
-    /// It is the one that holds now.
+    /// Marks the item as currently selected.
     #[prop(optional)]
     current: bool,
-    /// Its words.
     children: Children,
 ) -> impl IntoView {
     let current_mark = current.then_some("true");

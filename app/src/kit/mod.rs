@@ -1,14 +1,14 @@
-//! The kit: what every page is put together from. It knows nothing of approvals.
+//! The UI kit: generic components that all pages are built from. It contains no approval logic.
 //!
-//! All of it is plain server-rendered HTML on native elements and works without JavaScript. What has no [`Script`] may also
-//! stand inside an island. Conventions:
+//! All components are server-rendered native HTML and work without JavaScript. Those without a [`Script`] can also be
+//! used inside an island. Conventions:
 //!
-//! - Text props take anything that turns into a `String`; an empty text means "not there".
-//! - Views that go beside the children (`actions`, `badges`) are `AnyView`: `actions=view! { … }.into_any()`.
-//! - A control inside a [`Field`] takes its id, name, error and required mark from it.
+//! - Text props accept anything that converts into a `String`. An empty string means "absent".
+//! - Additional views, such as `actions` and `badges`, are `AnyView`: `actions=view! { … }.into_any()`.
+//! - A control inside a [`Field`] inherits the field's ID, name, error and required flag.
 //! - Native attributes and listeners that have no prop are spread: `<TextInput attr:list="zones" on:input=… />`.
-//! - No inline styles (the content security policy forbids them): looks are classes of `style/`, and pages add layout
-//!   with Tailwind's utilities.
+//! - The content security policy forbids inline styles. Components use classes from `style/`, and pages add layout with
+//!   Tailwind's utilities.
 
 pub mod avatar;
 pub mod badge;
@@ -94,18 +94,17 @@ pub use timeline::{Timeline, TimelineItem};
 pub use tone::Tone;
 pub use visually_hidden::VisuallyHidden;
 
-/// Joins class names; empty ones fall away.
+/// Joins class names and skips empty ones.
 pub(crate) fn classes(names: &[&str]) -> String {
     names.iter().copied().filter(|name| !name.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
-/// A text as an attribute or a piece of a view: nothing when it is empty.
 pub(crate) fn given(text: String) -> Option<String> {
     (!text.is_empty()).then_some(text)
 }
 
-/// A text as HTML, for the elements into which the server writes text as it stands: `<textarea>` and `<title>`.
-/// Everywhere else Leptos does this itself.
+/// Escapes text for `<textarea>` and `<title>`. Leptos escapes text everywhere else, but writes it verbatim into these
+/// elements.
 pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
 }

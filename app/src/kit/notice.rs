@@ -1,4 +1,4 @@
-//! A message in the page.
+//! An inline message box.
 
 use leptos::prelude::*;
 
@@ -14,23 +14,21 @@ fn glyph_of(tone: Tone) -> Glyph {
     }
 }
 
-/// Something the reader should know before going on.
+/// A highlighted message, such as a warning or the result of an action.
 #[component]
 pub fn Notice(
-    /// Its colour, and with it the icon.
+    /// Sets the colour and the default icon.
     #[prop(default = Tone::Info)]
     tone: Tone,
-    /// Another icon than the tone's.
+    /// Overrides the tone's icon.
     #[prop(optional)]
     icon: Option<Glyph>,
-    /// A few words in bold.
     #[prop(into, optional)]
     title: String,
-    /// The answer to what the reader just did. It is read out as soon as it appears, and takes the focus when the page
-    /// opens: screen readers don't announce what is there from the start.
+    /// Marks the notice as the result of the user's last action, so that screen readers announce it. It also takes the
+    /// focus on page load, because screen readers don't announce a live region's initial content.
     #[prop(optional)]
     live: bool,
-    /// The message.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

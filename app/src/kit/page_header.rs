@@ -1,42 +1,39 @@
-//! The head of a page.
+//! The page header with its breadcrumb.
 
 use leptos::prelude::*;
 use words::view;
 
 use super::{Glyph, Icon, given};
 
-/// A page above this one: its name and its address.
+/// A breadcrumb link to a parent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Crumb {
-    /// What it is called.
     pub label: String,
-    /// Where it is.
     pub href: String,
 }
 
 impl Crumb {
-    /// A page above this one.
     pub fn new(label: impl Into<String>, href: impl Into<String>) -> Self {
         Self { label: label.into(), href: href.into() }
     }
 }
 
-/// The title of the page, where it stands, one sentence about it, and what can be done.
+/// Shows a page's breadcrumb, title, description and action buttons.
 #[component]
 pub fn PageHeader(
     /// The page's only `<h1>`.
     #[prop(into)]
     title: String,
-    /// One sentence.
+    /// One sentence below the title.
     #[prop(into, optional)]
     description: String,
-    /// The pages above this one, outermost first.
+    /// The parent pages, outermost first.
     #[prop(optional)]
     breadcrumb: Vec<Crumb>,
-    /// States beside the title.
+    /// Status badges next to the title.
     #[prop(optional)]
     badges: Option<AnyView>,
-    /// Buttons; the primary one last.
+    /// Action buttons. Put the primary button last.
     #[prop(optional)]
     actions: Option<AnyView>,
 ) -> impl IntoView {

@@ -1,29 +1,29 @@
-//! The way through a long list.
+//! Pagination links for long lists.
 
 use leptos::prelude::*;
 use words::view;
 
 use super::{Glyph, Icon, LinkButton, Size, given};
 
-/// Links to the start and to what comes after this part of a list. With neither, only the summary is left.
+/// Links to the first page and the next page of a list. Without either link, only the summary is shown.
 #[component]
 pub fn Pagination(
-    /// The address of the start of the list, unless this is it.
+    /// The first page's URL, or `None` on the first page.
     #[prop(optional_no_strip)]
     newest: Option<String>,
-    /// The address of what is older than this page.
+    /// The next page's URL, or `None` on the last page.
     #[prop(optional_no_strip)]
     older: Option<String>,
-    /// The words of the way to the start, where the newest do not come first.
+    /// The label of the link to the first page. Set it if the list isn't sorted newest first.
     #[prop(default = t!(controls.newest))]
     to_newest: &'static str,
-    /// The words of the way further, where it does not lead to what is older.
+    /// The label of the link to the next page. Set it if the list isn't sorted newest first.
     #[prop(default = t!(controls.older))]
     to_older: &'static str,
-    /// Goes through time as a calendar does: what is older is on the left.
+    /// Puts the link to older items on the left, as in a calendar.
     #[prop(optional)]
     calendar: bool,
-    /// What is shown, such as "50 requests".
+    /// A description of the current page, such as "50 requests".
     #[prop(into, optional)]
     summary: String,
 ) -> impl IntoView {

@@ -1,18 +1,16 @@
-//! How far something has come, in steps.
+//! A segmented progress bar.
 
 use leptos::prelude::*;
 
-/// The most steps that are drawn one by one.
+/// Larger totals are scaled down to this many segments.
 const SEGMENTS: u32 = 8;
 
-/// So many of so many, drawn as segments. The words stand beside it, or are given as `label`.
+/// Draws `done` out of `total` steps as filled segments.
 #[component]
 pub fn Progress(
-    /// How many are done.
     done: u32,
-    /// How many are needed.
     total: u32,
-    /// What a screen reader says, such as "1 of 2 approvals".
+    /// The accessible name, such as "1 of 2 approvals".
     #[prop(into)]
     label: String,
 ) -> impl IntoView {

@@ -1,37 +1,38 @@
-//! The scripts of `public/`.
+//! Loads the scripts in `public/`.
 //!
-//! A script defines one custom element. The server renders its whole content, so that it works without the script;
-//! the script adds what only a browser can do.
+//! Each script defines one custom element. The server renders the element's whole content, so it works without the
+//! script, which only adds browser behaviour.
 //!
-//! A script has no words of its own. It reads them from `data-says-…` attributes. A value that only the script knows
-//! stays a placeholder: `t!(controls.found, count = "{count}")`.
+//! Scripts contain no user-facing text. They read it from `data-says-…` attributes, with placeholders for values that
+//! only the script knows: `t!(controls.found, count = "{count}")`.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use leptos::prelude::*;
 
-/// Loads a script. A page that names the same one several times loads and runs it once.
+/// Loads a script. The browser runs it only once, even if a page includes it several times.
 #[component]
 pub fn Script(
-    /// Its name in `public/`.
+    /// The file name in `public/`.
     name: &'static str,
-    /// The file, by `include_str!`.
+    /// The file's contents from `include_str!`, which are hashed for cache busting.
     text: &'static str,
 ) -> impl IntoView {
     view! { <script type="module" src=format!("/{}", versioned(name, text))></script> }
 }
 
-/// The script of [`PrefetchWasm`]. The server keeps the addresses of the wasm in a page that names it.
+/// The script of [`PrefetchWasm`]. The server strips the wasm URLs from pages without an island, unless they include
+/// this script.
 pub const PREFETCH_WASM: &str = "prefetch-wasm.js";
 
-/// Loads the wasm into the browser's cache once the page is idle, unless the browser saves data. Use it where the reader's
-/// next page is likely the policy editor.
+/// Prefetches the wasm once the page is idle, unless the browser is in data saver mode. Use it on pages from which the
+/// user is likely to open the policy editor.
 #[component]
 pub fn PrefetchWasm() -> impl IntoView {
     view! { <Script name=PREFETCH_WASM text=include_str!("../../../public/prefetch-wasm.js") /> }
 }
 
-/// The name of a file with its version. That changes with the text, so no browser keeps an old file.
+/// Appends a hash of the file's contents to its name, so that browsers never use an outdated cached copy.
 pub fn versioned(name: &str, text: &str) -> String {
     let mut hasher = DefaultHasher::new();
     text.hash(&mut hasher);

@@ -1,33 +1,31 @@
-//! A list to choose one from.
+//! A single-choice dropdown.
 
 use leptos::prelude::*;
 
 use super::{Choice, classes, field::FieldContext, given};
 
-/// A native select. Choices with a group stand under its heading.
+/// A native `<select>`. Choices with a group are placed in an `<optgroup>`.
 #[component]
 pub fn Select(
-    /// The form field; inside a [`Field`](super::Field) it is the field's.
+    /// Defaults to the name of the surrounding [`Field`](super::Field).
     #[prop(into, optional)]
     name: String,
-    /// Its id; the field's, or the name.
+    /// Defaults to the surrounding field's ID, or else to the name.
     #[prop(into, optional)]
     id: String,
-    /// Its label, where no [`Field`](super::Field) gives one.
+    /// The accessible name, for a select outside a [`Field`](super::Field).
     #[prop(into, optional)]
     label: String,
-    /// What can be chosen; those of one group stand next to each other.
+    /// Choices of the same group must be adjacent.
     choices: Vec<Choice>,
-    /// The value that is chosen.
     #[prop(into, optional)]
     selected: String,
-    /// The words of a first, empty choice, such as "Any project".
+    /// The label of an empty first option, such as "Any project".
     #[prop(into, optional)]
     blank: String,
-    /// One must be chosen.
     #[prop(optional)]
     required: bool,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {

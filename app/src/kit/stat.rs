@@ -1,22 +1,20 @@
-//! One figure that matters.
+//! A tile for a key metric.
 
 use leptos::prelude::*;
 
 use super::given;
 
-/// A figure with its label, and a note below it.
+/// Shows a metric's label and value, with an optional note.
 #[component]
 pub fn Stat(
-    /// What is counted.
     #[prop(into)]
     label: String,
-    /// The figure.
     #[prop(into)]
     value: String,
-    /// What to make of it.
+    /// A short explanation below the value.
     #[prop(into, optional)]
     note: String,
-    /// What is behind it.
+    /// A link to the underlying data.
     #[prop(into, optional)]
     href: String,
 ) -> impl IntoView {

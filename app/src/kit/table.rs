@@ -11,7 +11,7 @@ enum Kind {
     Actions,
 }
 
-/// One column of a [`Table`].
+/// A column header of a [`Table`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
     name: String,
@@ -19,35 +19,33 @@ pub struct Column {
 }
 
 impl Column {
-    /// Words.
+    /// Creates a text column.
     pub fn text(name: impl Into<String>) -> Self {
         Self { name: name.into(), kind: Kind::Text }
     }
 
-    /// Figures, at the right.
+    /// Creates a right-aligned column of numbers.
     pub fn number(name: impl Into<String>) -> Self {
         Self { name: name.into(), kind: Kind::Number }
     }
 
-    /// Buttons, at the right; only a screen reader is told its name.
+    /// Creates a right-aligned column of buttons. Its name is only available to screen readers.
     pub fn actions(name: impl Into<String>) -> Self {
         Self { name: name.into(), kind: Kind::Actions }
     }
 }
 
-/// A table. Below 768 px every row becomes a small card whose cells name themselves (or, with `scroll`, it scrolls
-/// sideways, for tables whose columns must be compared).
+/// A responsive table. Below 768 px, each row becomes a small card with labelled cells.
 #[component]
 pub fn Table(
-    /// What the table holds, for screen readers.
+    /// A description of the table for screen readers.
     #[prop(into)]
     caption: String,
-    /// The columns.
     columns: Vec<Column>,
-    /// Scrolls sideways where it is narrow.
+    /// Scrolls sideways on narrow screens instead of using cards. Use it if the columns need to be compared.
     #[prop(optional)]
     scroll: bool,
-    /// Its cells have several lines, and begin on the same one.
+    /// Aligns cells at the top, for cells with several lines.
     #[prop(optional)]
     tall: bool,
     /// The [`Row`]s.
@@ -68,7 +66,7 @@ pub fn Table(
         .collect();
     let (tabindex, role, label) =
         if scroll { (Some("0"), Some("region"), Some(caption.clone())) } else { (None, None, None) };
-    // The roles repeat what the elements say: a row shown as a block loses its own in Safari.
+    // The explicit roles are needed because Safari drops the implicit role of a row that is displayed as a block.
     view! {
         <div class="table-scroll" tabindex=tabindex role=role aria-label=label>
             <table class=classes(&["table", if scroll { "" } else { "table-stack" }, if tall { "table-tall" } else { "" }]) role="table">
@@ -91,20 +89,18 @@ pub fn Row(
     view! { <tr role="row">{children()}</tr> }
 }
 
-/// One cell. The first of a row names what the row is about; the others repeat their column's name as `label`, which is
-/// shown where rows are cards.
+/// A table cell. The first cell of a row identifies the row. The others need a `label`.
 #[component]
 pub fn Cell(
-    /// The name of its column.
+    /// The column's name, shown when rows are displayed as cards.
     #[prop(into, optional)]
     label: String,
-    /// Holds a figure.
+    /// Styles the cell for a number.
     #[prop(optional)]
     number: bool,
-    /// Holds buttons.
+    /// Styles the cell for buttons.
     #[prop(optional)]
     actions: bool,
-    /// What it holds.
     children: Children,
 ) -> impl IntoView {
     let class = match (number, actions) {

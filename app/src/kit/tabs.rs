@@ -1,44 +1,39 @@
-//! Views of one page, or sections of one area, as links.
+//! Tabs that link to the views of a page or the sections of an area.
 
 use leptos::prelude::*;
 
 use super::Count;
 
-/// One of several views.
+/// A link in [`Tabs`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tab {
-    /// What it is called.
     pub label: String,
-    /// Where it is.
     pub href: String,
-    /// Whether it is the one that is shown.
+    /// Whether this tab is the one being shown.
     pub current: bool,
-    /// How many things are in it.
+    /// The number of items in the tab, shown as a counter.
     pub count: Option<u64>,
 }
 
 impl Tab {
-    /// A view and whether it is the one that is shown.
     pub fn new(label: impl Into<String>, href: impl Into<String>, current: bool) -> Self {
         Self { label: label.into(), href: href.into(), current, count: None }
     }
 
-    /// With how many things are in it.
     #[must_use]
     pub fn count(self, count: u64) -> Self {
         Self { count: Some(count), ..self }
     }
 }
 
-/// Tabs, or with `side` the list of sections beside a settings page (which becomes a strip on a phone).
+/// A row of tabs, or the side navigation of a settings page.
 #[component]
 pub fn Tabs(
-    /// What they are views of, for screen readers.
+    /// The accessible name of the navigation.
     #[prop(into)]
     label: String,
-    /// The views.
     tabs: Vec<Tab>,
-    /// Below each other, beside the content.
+    /// Stacks the links next to the content. On a phone, they become a horizontal strip.
     #[prop(optional)]
     side: bool,
 ) -> impl IntoView {

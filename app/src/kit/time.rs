@@ -1,15 +1,15 @@
-//! Points in time, for people.
+//! Formats timestamps for display.
 
 use std::fmt::Display;
 
 use chrono::{DateTime, SecondsFormat, TimeDelta, TimeZone, Utc};
 use leptos::prelude::*;
 
-/// How far a time is from now, in one unit: "just now", "3 hours ago", "in 2 days".
+/// Formats a time relative to `now` in its largest unit, such as "just now", "3 hours ago" or "in 2 days".
 pub fn relative(at: DateTime<Utc>, now: DateTime<Utc>) -> String {
     let distance = now - at;
     let ahead = distance < TimeDelta::zero();
-    // What was given 24 hours a moment ago is due in 1 day, not in 23 hours.
+    // Round future times up to the minute, so that a 24-hour deadline that was just set reads "in 1 day".
     match in_one_unit(if ahead { distance.abs() + TimeDelta::seconds(59) } else { distance }) {
         None => t!(time.just_now).to_owned(),
         Some(length) if ahead => t!(time.ahead, length),
@@ -17,7 +17,7 @@ pub fn relative(at: DateTime<Utc>, now: DateTime<Utc>) -> String {
     }
 }
 
-/// The whole date in the zone of `at`: "22 Nov 2026, 14:32 UTC".
+/// Formats the full date and time in the zone of `at`, such as "22 Nov 2026, 14:32 UTC".
 pub fn absolute<Tz: TimeZone>(at: &DateTime<Tz>) -> String
 where
     Tz::Offset: Display,
@@ -25,7 +25,7 @@ where
     at.format("%-d %b %Y, %H:%M %Z").to_string()
 }
 
-/// A length in its largest unit. Less than a minute has none.
+/// Formats a duration in its largest unit. Returns `None` for less than a minute.
 fn in_one_unit(length: TimeDelta) -> Option<String> {
     match (length.num_minutes(), length.num_hours(), length.num_days()) {
         (0, _, _) => None,
@@ -37,21 +37,20 @@ fn in_one_unit(length: TimeDelta) -> Option<String> {
     }
 }
 
-/// A point in time: relative to now, with the whole date on hover and for screen readers. The whole date is in the zone
-/// of `at`, so pass the viewer's: `at.with_timezone(&zone)`.
+/// Shows a relative time, with the full date on hover and for screen readers.
 #[component]
 pub fn Time<Tz>(
-    /// The point in time.
+    /// The timestamp. Its zone is used for display, so pass the viewer's: `at.with_timezone(&zone)`.
     at: DateTime<Tz>,
-    /// The instant for which the page is made.
+    /// The time at which the page is rendered.
     now: DateTime<Utc>,
-    /// Shows the time of day only: under the heading of its day.
+    /// Shows only the time of day, for use under a date heading.
     #[prop(optional)]
     clock: bool,
-    /// To the second, where the order of what happened matters.
+    /// Includes seconds, for lists in which the order of events matters.
     #[prop(optional)]
     seconds: bool,
-    /// Shows the whole date instead of the distance.
+    /// Shows the full date instead of the relative time.
     #[prop(optional)]
     full: bool,
 ) -> impl IntoView

@@ -1,38 +1,36 @@
-//! What happened, in order.
+//! A vertical timeline of events.
 
 use leptos::prelude::*;
 
 use super::{Glyph, Icon, Tone, classes, given};
 
-/// Events below each other, joined by a line.
+/// A list of events joined by a line.
 #[component]
 pub fn Timeline(
-    /// The [`TimelineItem`]s, in the order in which they are read.
+    /// The [`TimelineItem`]s, in display order.
     children: Children,
 ) -> impl IntoView {
     view! { <ol class="timeline">{children()}</ol> }
 }
 
-/// One event: a mark, a sentence, when, and below it whatever belongs to it (a comment, a digest).
+/// An event with an icon, a sentence, a time and optional details.
 #[component]
 pub fn TimelineItem(
-    /// The id of the line, for links and for what finds it again.
+    /// The element ID, for links and scripts.
     #[prop(into, optional)]
     id: String,
-    /// What kind of event it is.
     icon: Glyph,
-    /// Its colour.
     #[prop(optional)]
     tone: Tone,
-    /// The sentence; names stand in `<strong>` or are links.
+    /// The event's description. Names in it should be links or `<strong>`.
     sentence: AnyView,
-    /// When it happened: a [`Time`](super::Time).
+    /// The event's [`Time`](super::Time).
     #[prop(optional)]
     time: Option<AnyView>,
-    /// Nobody may overlook it.
+    /// Highlights an event that users must not miss.
     #[prop(optional)]
     prominent: bool,
-    /// What belongs to it.
+    /// Details below the sentence, such as a comment or a digest.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

@@ -1,27 +1,27 @@
-//! The colour of a state.
+//! Semantic colours for states.
 
-/// What colour a state has; always shown together with an icon and a word.
+/// The colour of a state. Always pair it with an icon and a label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Tone {
-    /// No judgement: drafts, the past, counts.
+    /// For drafts, past items and counts.
     #[default]
     Neutral,
-    /// The one thing that waits for the reader.
+    /// For the item that needs the user's action.
     Accent,
-    /// Worth knowing, nothing to do.
+    /// For information that needs no action.
     Info,
-    /// Approved, satisfied, succeeded.
+    /// For approved, satisfied and succeeded states.
     Ok,
-    /// Needs attention soon: stale, cannot be satisfied, expires.
+    /// For states that need attention soon, such as stale, unsatisfiable or expiring.
     Warn,
-    /// Rejected, failed, destructive.
+    /// For rejections, failures and destructive actions.
     Danger,
-    /// Break-glass, and nothing else.
+    /// Reserved for break-glass.
     Hazard,
 }
 
 impl Tone {
-    /// The class that sets the tone's colours for badges, notices and marks.
+    /// Returns the CSS class that colours badges, notices and timeline icons.
     pub fn class(self) -> &'static str {
         match self {
             Self::Neutral => "tone-neutral",

@@ -1,11 +1,10 @@
-//! Words for those who do not see the page.
+//! Text for screen readers only.
 
 use leptos::prelude::*;
 
-/// Read out, not shown.
+/// Hides its content visually, but keeps it available to screen readers.
 #[component]
 pub fn VisuallyHidden(
-    /// The words.
     children: Children,
 ) -> impl IntoView {
     view! { <span class="sr-only">{children()}</span> }

@@ -1,27 +1,27 @@
-//! The files of the manual, and the order of its pages.
+//! The files that are embedded in the manual, and the order of its pages.
 
 use super::links;
 
-/// A Markdown file, which is a page.
+/// The Markdown source of a manual page.
 pub struct Source {
-    /// Where it is in the repository.
+    /// The path from the repository's root.
     pub path: &'static str,
-    /// The part of the contents that it belongs to.
+    /// The page's group in the table of contents.
     pub group: &'static str,
-    /// What the contents call it.
+    /// The page's title in the table of contents.
     pub title: &'static str,
     pub text: &'static str,
 }
 
-/// An image, or a recipe to copy.
+/// An embedded image or example file.
 pub struct File {
-    /// Where it is in the repository.
+    /// The path from the repository's root.
     pub path: &'static str,
     pub bytes: &'static [u8],
 }
 
 impl File {
-    /// Where the server has it.
+    /// Returns the URL path at which the file is served.
     pub fn address(&self) -> String {
         links::address_of(self.path).unwrap_or_default()
     }
@@ -39,7 +39,7 @@ macro_rules! files {
     };
 }
 
-/// The pages, in the order of the contents. The README has the same groups.
+/// All pages, in the order of the table of contents. The README uses the same groups.
 pub const SOURCES: &[Source] = sources! {
     t!(manual.group_use) => {
         "docs/getting-started.md" => t!(manual.getting_started),
@@ -86,7 +86,7 @@ pub const SOURCES: &[Source] = sources! {
     }
 };
 
-/// What the pages show and link to.
+/// The images and example files that the pages refer to.
 pub const FILES: &[File] = files! {
     "docs/approvals.png"
     "docs/integrations/Jenkinsfile"

@@ -1,6 +1,6 @@
-//! Which page of the manual helps with which page of the product.
+//! Maps application pages to their help pages in the manual.
 
-/// The beginnings of addresses, and the pages that help there. The first one that fits counts.
+/// Pairs of path prefix and manual page. The first matching prefix wins.
 const HELP: &[(&str, &str)] = &[
     ("/", "/docs/getting-started"),
     ("/approvals", "/docs/approving"),
@@ -26,7 +26,7 @@ const HELP: &[(&str, &str)] = &[
     ("/settings", "/docs/concepts"),
 ];
 
-/// Where the manual helps with the page at `path`; its first page where it has no special one.
+/// Returns the manual page for the application page at `path`, or the manual's index if there is none.
 pub fn help(path: &str) -> &'static str {
     let is_below = |start: &str| path.strip_prefix(start).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
     HELP.iter().find(|(start, _)| is_below(start)).map_or("/docs", |(_, address)| *address)

@@ -1,6 +1,6 @@
-//! Markdown as HTML, and as text to search.
+//! Renders Markdown as HTML, and as plain text for search.
 //!
-//! HTML that is written in a file is left out, except for line breaks.
+//! Raw HTML in the Markdown is dropped, except for line breaks.
 
 use std::collections::HashSet;
 use std::mem;
@@ -9,20 +9,20 @@ use pulldown_cmark::{Alignment, BlockQuoteKind, Event, HeadingLevel, LinkType, O
 
 use super::{Section, links};
 
-/// A rendered file.
+/// The HTML and the searchable text of a Markdown file.
 pub struct Text {
-    /// The first sentence of its first paragraph.
+    /// The first sentence of the first paragraph.
     pub summary: String,
-    /// Everything except the first heading.
+    /// The whole content except for the first heading.
     pub html: String,
-    /// At least one. The first begins with the first heading.
+    /// Never empty. The first section starts at the first heading.
     pub sections: Vec<Section>,
 }
 
-/// The Markdown that GitHub understands.
+/// Parser options for GitHub Flavored Markdown.
 pub const OPTIONS: Options = Options::ENABLE_TABLES.union(Options::ENABLE_STRIKETHROUGH).union(Options::ENABLE_GFM);
 
-/// Renders the file at `path` in the repository.
+/// Renders a Markdown file. Relative links are resolved against `path`, the file's path in the repository.
 pub fn render(markdown: &str, path: &str) -> Text {
     let mut writer = Writer { path, ..Writer::default() };
     for event in Parser::new_ext(markdown, OPTIONS) {
@@ -38,17 +38,17 @@ struct Writer<'a> {
     html: String,
     summary: String,
     sections: Vec<Section>,
-    /// The current section.
+    /// The section that is being written.
     section: Section,
-    /// Where the text of the current paragraph begins in the section.
+    /// The offset of the current paragraph in the section's text.
     paragraph: usize,
-    /// The anchors that the page has so far.
+    /// The anchors that are already used on the page.
     anchors: HashSet<String>,
-    /// Within a heading: its text so far, and where its HTML begins.
+    /// Inside a heading, its text so far and the offset at which its HTML starts.
     heading: Option<(String, usize)>,
-    /// Within an image: its address, and the text instead of it.
+    /// Inside an image, its URL and its alt text.
     image: Option<(Option<String>, String)>,
-    /// Whether each open link leads somewhere.
+    /// For each open link, whether an `<a>` tag was written.
     links: Vec<bool>,
     table: Table,
 }
@@ -56,10 +56,10 @@ struct Writer<'a> {
 #[derive(Default)]
 struct Table {
     columns: Vec<Alignment>,
-    /// The number of the current column.
+    /// The index of the current column.
     column: usize,
     in_head: bool,
-    /// Where the HTML of the current cell begins.
+    /// The offset at which the current cell's HTML starts.
     cell: usize,
 }
 
@@ -95,7 +95,7 @@ impl Writer<'_> {
                     self.tag(&format!("<p><strong>{}</strong></p>", escaped(alert_heading(kind))));
                 }
             }
-            // The element's script copies what the `pre` holds.
+            // The `copy-button` script copies the content of the `<pre>`.
             Tag::CodeBlock(_) => self.tag(r#"<copy-button class="manual-code"><pre class="code" tabindex="0"><code>"#),
             Tag::List(None) => self.tag("<ul>"),
             Tag::List(Some(first)) => self.tag(&format!(r#"<ol start="{first}">"#)),
@@ -146,7 +146,7 @@ impl Writer<'_> {
             TagEnd::TableRow => self.tag("</tr>"),
             TagEnd::TableCell => self.end_cell(),
             TagEnd::Image => self.end_image(),
-            // These end no word.
+            // Inline tags don't separate words, so they add no newline to the plain text.
             TagEnd::Emphasis => return self.tag("</em>"),
             TagEnd::Strong => return self.tag("</strong>"),
             TagEnd::Strikethrough => return self.tag("</del>"),
@@ -161,14 +161,14 @@ impl Writer<'_> {
         self.plain().push('\n');
     }
 
-    /// Writes HTML. The text instead of an image has none.
+    /// Writes raw HTML, except inside an image's alt text.
     fn tag(&mut self, html: &str) {
         if self.image.is_none() {
             self.html.push_str(html);
         }
     }
 
-    /// Writes text of the file.
+    /// Writes text to both the HTML and the plain text, or to the alt text inside an image.
     fn text(&mut self, text: &str) {
         if let Some((_, instead)) = &mut self.image {
             instead.push_str(text);
@@ -178,7 +178,7 @@ impl Writer<'_> {
         }
     }
 
-    /// The text without HTML: of the heading, or of the section.
+    /// Returns the plain text buffer of the open heading, or else of the current section.
     fn plain(&mut self) -> &mut String {
         match &mut self.heading {
             Some((heading, _)) => heading,
@@ -200,7 +200,7 @@ impl Writer<'_> {
 
     fn end_image(&mut self) {
         let Some((address, instead)) = self.image.take() else { return };
-        // Images of other sites would be blocked by the content security policy.
+        // The content security policy would block images from other sites.
         match address.filter(|address| address.starts_with("/docs/")) {
             Some(address) => {
                 let (address, instead) = (escaped(&address), escaped(&instead));
@@ -214,7 +214,7 @@ impl Writer<'_> {
         let Table { columns, column, in_head, cell } = &mut self.table;
         let content = self.html.split_off(*cell);
         let class = if columns.get(*column) == Some(&Alignment::Right) { r#" class="cell-number""# } else { "" };
-        // A header without words would be read out as one.
+        // An empty header cell becomes a `td`, so that screen readers don't announce it as a header.
         let name = if *in_head && !content.is_empty() { "th" } else { "td" };
         *column += 1;
         self.html.push_str(&format!("<{name}{class}>{content}</{name}>"));
@@ -229,7 +229,7 @@ impl Writer<'_> {
             self.section = Section { level: 1, anchor, heading, ..mem::take(&mut self.section) };
             return;
         }
-        // The page has one `h1`.
+        // A page must have only one `h1`.
         let level = level.max(HeadingLevel::H2);
         self.html.push_str(&format!(r#"<{level} id="{anchor}">{content}</{level}>"#));
         self.end_section(Section { level: level as u8, anchor, heading, text: String::new() });
@@ -240,7 +240,7 @@ impl Writer<'_> {
     }
 }
 
-/// The heading of a quote that begins with `[!NOTE]` or the like.
+/// Returns the heading of a block quote that starts with an alert marker such as `[!NOTE]`.
 fn alert_heading(kind: BlockQuoteKind) -> &'static str {
     match kind {
         BlockQuoteKind::Note => t!(manual.note),
@@ -256,7 +256,7 @@ fn first_sentence(paragraph: &str) -> String {
     text.split_once(". ").map_or(text.clone(), |(first, _)| format!("{first}."))
 }
 
-/// A text as HTML, also within quotation marks.
+/// Escapes text for HTML content and for double-quoted attributes.
 pub fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }

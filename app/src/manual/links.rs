@@ -1,8 +1,8 @@
-//! Links and anchors that work on GitHub and in the product.
+//! Resolves the manual's links and anchors, so that they work both on GitHub and in the application.
 
 use std::collections::HashSet;
 
-/// Where the product has a file of the repository. `None` for those that it doesn't have.
+/// Returns the URL path at which a repository file is served, or `None` if it isn't part of the manual.
 pub fn address_of(path: &str) -> Option<String> {
     match path {
         "README.md" | "docs" => Some("/docs".to_owned()),
@@ -15,7 +15,7 @@ pub fn address_of(path: &str) -> Option<String> {
     }
 }
 
-/// Where a link in the file at `from` leads. `None` for files that the product doesn't have.
+/// Resolves a link in the file at `from` to a URL. Returns `None` if the target isn't part of the manual.
 pub fn address(link: &str, from: &str) -> Option<String> {
     if ["#", "https://", "http://", "mailto:"].iter().any(|start| link.starts_with(start)) {
         return Some(link.to_owned());
@@ -24,7 +24,7 @@ pub fn address(link: &str, from: &str) -> Option<String> {
     Some(format!("{}{anchor}", address_of(&path_of(path, from)?)?))
 }
 
-/// The path in the repository that a path in the file at `from` means.
+/// Resolves a relative path in the file at `from` to a path from the repository's root.
 pub fn path_of(path: &str, from: &str) -> Option<String> {
     let mut parts: Vec<&str> = from.split('/').collect();
     parts.pop();
@@ -40,14 +40,14 @@ pub fn path_of(path: &str, from: &str) -> Option<String> {
     Some(parts.join("/"))
 }
 
-/// The anchor that GitHub gives a heading.
+/// Returns the anchor that GitHub generates for a heading.
 pub fn anchor(heading: &str) -> String {
     let letters = heading.trim().chars().flat_map(char::to_lowercase);
     let kept = letters.filter(|letter| letter.is_alphanumeric() || "_- ".contains(*letter));
     kept.map(|letter| if letter == ' ' { '-' } else { letter }).collect()
 }
 
-/// The same, numbered where the page has it already.
+/// Adds a numeric suffix to the anchor if it's already in `taken`, and records the result there.
 pub fn unique(anchor: &str, taken: &mut HashSet<String>) -> String {
     let mut unique = anchor.to_owned();
     let mut again = 0;

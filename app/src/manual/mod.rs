@@ -1,6 +1,6 @@
-//! The manual: the Markdown files of `docs/`, built into the program, so that it describes the version that runs.
+//! The built-in manual. The Markdown files of `docs/` are compiled into the binary, so they match the running version.
 //!
-//! They are rendered once, and searched in memory.
+//! Pages are rendered once and searched in memory.
 
 mod files;
 mod help;
@@ -16,43 +16,43 @@ pub use search::{Found, search};
 
 use files::{SOURCES, Source};
 
-/// A Markdown file as a page.
+/// A rendered page of the manual.
 #[derive(Debug)]
 pub struct Page {
-    /// Where it is, such as `/docs/policies`.
+    /// The page's URL path, such as `/docs/policies`.
     pub address: String,
-    /// The part of the contents that it belongs to.
+    /// The page's group in the table of contents.
     pub group: &'static str,
-    /// What the contents call it.
+    /// The page's title in the table of contents.
     pub title: &'static str,
-    /// Its first sentence.
+    /// The page's first sentence.
     pub summary: String,
-    /// Everything below its heading.
+    /// The content below the page's heading.
     pub html: String,
-    /// The text of each part. The first one has the heading of the page.
+    /// The plain text by section. The first section has the page's heading.
     pub sections: Vec<Section>,
 }
 
 /// The text from one heading to the next.
 #[derive(Debug, Default)]
 pub struct Section {
-    /// 1 for the page, 2 for its main parts, and so on.
+    /// The heading level: 1 for the page, 2 for its main sections, and so on.
     pub level: u8,
-    /// The end of its address, behind `#`.
+    /// The URL fragment, without `#`.
     pub anchor: String,
     pub heading: String,
-    /// Without HTML.
+    /// Plain text, without HTML.
     pub text: String,
 }
 
 static PAGES: LazyLock<Vec<Page>> = LazyLock::new(|| SOURCES.iter().map(Page::new).collect());
 
-/// The pages in the order of the contents.
+/// Returns all pages, in the order of the table of contents.
 pub fn pages() -> &'static [Page] {
     &PAGES
 }
 
-/// The page at `/docs/{name}`.
+/// Returns the page at `/docs/{name}`.
 pub fn page(name: &str) -> Option<&'static Page> {
     pages().iter().find(|page| page.address.strip_prefix("/docs/") == Some(name))
 }
@@ -64,7 +64,7 @@ impl Page {
         Self { address, group: source.group, title: source.title, summary, html, sections }
     }
 
-    /// Its heading, which can be longer than its title.
+    /// Returns the page's heading, which can be longer than its title.
     pub fn heading(&self) -> &str {
         self.sections.first().map_or(self.title, |section| &section.heading)
     }
@@ -115,7 +115,7 @@ mod tests {
         assert!(dead.is_empty(), "{dead:#?}");
     }
 
-    /// Whether a link works in the repository, and in the product if that has the file.
+    /// Returns whether a link works in the repository, and also in the manual if that includes the target.
     fn leads_somewhere(link: &str, from: &str, repository: &Path) -> bool {
         let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
         let path = if path.is_empty() { from.to_owned() } else { links::path_of(path, from).unwrap() };

@@ -1,29 +1,27 @@
-//! Searching the manual, section by section.
+//! Full-text search of the manual's sections.
 //!
-//! Rare words count more than common ones, and headings more than text. A word also finds its other forms and longer words:
-//! "policies" finds "policy", and "approve" finds "approval".
+//! Rare words score higher than common ones, and headings higher than body text. Terms also match by stem and by
+//! prefix: "policies" finds "policy", and "approve" finds "approval".
 
 use super::html::escaped;
 use super::{Page, Section};
 
-/// How many words of a query count.
+/// Further words of a query are ignored.
 const TERMS_MOST: usize = 8;
-/// How many sections are found at most.
 const FOUND_MOST: usize = 20;
-/// How many words of a section are shown, and how many of them are before the first found one.
 const EXCERPT: usize = 36;
 const BEFORE: usize = 6;
 
-/// A section that was found.
+/// A section that matches a query.
 #[derive(Debug)]
 pub struct Found<'a> {
     pub page: &'a Page,
     pub section: &'a Section,
-    /// The part of its text with the most found words, as HTML that marks them.
+    /// The passage with the most matches, as HTML with the matches in `<mark>`.
     pub excerpt: String,
 }
 
-/// The sections that have the words of a query, best first.
+/// Returns the sections that match the query, best first.
 pub fn search<'a>(pages: &'a [Page], query: &str) -> Vec<Found<'a>> {
     let query = query.to_lowercase();
     let terms: Vec<Term> = words(&query).take(TERMS_MOST).map(Term::new).collect();
@@ -38,7 +36,7 @@ pub fn search<'a>(pages: &'a [Page], query: &str) -> Vec<Found<'a>> {
     let score = |weights: &[f64]| {
         let both = || weights.iter().zip(&rarities);
         let had: f64 = both().filter(|(weight, _)| **weight > 0.0).map(|(_, rarity)| rarity).sum();
-        // Sections with all of the words come first.
+        // Multiplying by the rarity of the matched terms favours sections that contain all terms.
         had * both().map(|(weight, rarity)| weight * rarity).sum::<f64>()
     };
     let mut ranked: Vec<_> = weighed.iter().map(|(page, section, weights)| (score(weights), *page, *section)).collect();
@@ -48,7 +46,7 @@ pub fn search<'a>(pages: &'a [Page], query: &str) -> Vec<Found<'a>> {
     best.map(|(_, page, section)| Found { page, section, excerpt: excerpt(&section.text, &terms) }).collect()
 }
 
-/// How much a section is about each term.
+/// Returns the section's relevance for each term.
 fn weights(page: &Page, section: &Section, terms: &[Term<'_>]) -> Vec<f64> {
     let text = section.text.to_lowercase();
     let mut heading = section.heading.to_lowercase();
@@ -59,17 +57,17 @@ fn weights(page: &Page, section: &Section, terms: &[Term<'_>]) -> Vec<f64> {
     let weight = |term: &Term<'_>| {
         let in_text: f64 = words(&text).map(|word| term.likeness(word)).sum();
         let in_heading = words(&heading).map(|word| term.likeness(word)).fold(0.0, f64::max);
-        // Pages about a word come before sections about it.
+        // A match in a page's heading ranks above a match in a section's heading.
         let heading_counts = if is_page { 5.0 } else { 3.0 };
         heading_counts * in_heading + in_text / (in_text + 2.0)
     };
     terms.iter().map(weight).collect()
 }
 
-/// A word of a query, in lower case.
+/// A lowercase word of a query.
 struct Term<'a> {
     word: &'a str,
-    /// What its other forms begin with, too.
+    /// The prefix that the word shares with its other forms.
     stem: &'a str,
 }
 
@@ -82,7 +80,7 @@ impl<'a> Term<'a> {
         Self { word, stem: rests.find(|rest| long(rest, 4)).unwrap_or(singular) }
     }
 
-    /// How close a word is to this one, from 0 to 1.
+    /// Returns 1 if `word` starts with the term, 0.5 if it only starts with the stem, and 0 otherwise.
     fn likeness(&self, word: &str) -> f64 {
         if word.starts_with(self.word) {
             1.0
@@ -105,7 +103,7 @@ fn excerpt(text: &str, terms: &[Term<'_>]) -> String {
     };
     let all: Vec<(&str, bool)> = text.split_whitespace().map(|word| (word, is_found(word))).collect();
     let near = |at: &usize| all[*at..].iter().take(EXCERPT - BEFORE).filter(|(_, is_found)| *is_found).count();
-    // The first of the best places.
+    // Iterate in reverse, so that the earliest of equally good passages wins.
     let start = (0..all.len()).rev().filter(|at| all[*at].1).max_by_key(near).unwrap_or(0).saturating_sub(BEFORE);
     let end = all.len().min(start + EXCERPT);
     let shown = all[start..end].iter().map(|(word, is_found)| {
@@ -146,7 +144,7 @@ mod tests {
         assert_eq!(found("Quorum"), ["/docs/policies#quorum", "/docs/break-glass#break-glass"]);
         assert_eq!(found("policies")[0], "/docs/policies#policies");
         assert_eq!(found("release quorum?")[0], "/docs/policies#quorum");
-        // The title in the contents counts, too.
+        // The title in the table of contents is searched, too.
         assert_eq!(found("command line"), ["/docs/cli#countersign"]);
         assert_eq!(found("COUNTERSIGN_URL"), ["/docs/cli#countersign"]);
         assert_eq!(found("rejection"), ["/docs/cli#exit-status"]);

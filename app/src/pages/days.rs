@@ -1,4 +1,4 @@
-//! Days as headings of what happened on them.
+//! Groups timestamped items under a heading for each day.
 
 use chrono::{DateTime, Datelike, Days, NaiveDate};
 use governance::Timestamp;
@@ -7,9 +7,9 @@ use leptos::prelude::*;
 
 use crate::moment::Moment;
 
-/// What happened, in the order given, under a heading for each of the reader's local days.
+/// Renders the items in the given order, under a heading for each day in the time zone of `moment`.
 ///
-/// `at` gives the time of one, and `show` renders those of one day, of which there is at least one.
+/// `at` returns an item's time. `show` renders one day's items, and is never called with an empty slice.
 pub fn by_day<T, V: IntoView + 'static>(
     items: &[T],
     moment: Moment,
@@ -19,7 +19,7 @@ pub fn by_day<T, V: IntoView + 'static>(
     let day = |item: &T| moment.local(at(item)).date_naive();
     let today = moment.local(moment.now);
     let days = items.chunk_by(|one, next| day(one) == day(next)).enumerate().map(|(place, items)| {
-        // By its place: a day comes again where a clock went back.
+        // Use the index as the ID, because a date can repeat if the clock was set back.
         let id = format!("day-{}", place + 1);
         let labelled_by = id.clone();
         let (name, whole) = items.first().map(|first| heading(day(first), &today)).unwrap_or_default();
@@ -33,7 +33,7 @@ pub fn by_day<T, V: IntoView + 'static>(
     days.collect_view().into_any()
 }
 
-/// "Today", "Yesterday" or the weekday, and the whole date.
+/// Returns the day's name ("Today", "Yesterday" or the weekday) and its full date.
 fn heading(day: NaiveDate, today: &DateTime<Tz>) -> (String, String) {
     let now = today.date_naive();
     let name = if day == now {

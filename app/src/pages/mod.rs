@@ -1,4 +1,4 @@
-//! The pages, rendered on the server only. `routes.rs` says which stands at which address.
+//! The server-rendered pages. `routes.rs` maps URLs to them.
 
 pub mod accounts;
 pub mod approvals;

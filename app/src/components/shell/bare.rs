@@ -1,20 +1,20 @@
-//! The frame of the pages outside: login, set-up, invitations, errors.
+//! The minimal layout for login, setup, invitation and error pages.
 
 use leptos::prelude::*;
 
 use super::{BrandMark, Flash};
 use crate::kit::Notice;
 
-/// The mark and one column. The form stands in a [`Card`](crate::kit::Card).
+/// Renders the logo above a single column. Pages put their form in a [`Card`](crate::kit::Card).
 #[component]
 pub fn BareFrame(
-    /// Wider, for set-up.
+    /// Uses a wider column, as the setup page does.
     #[prop(optional)]
     wide: bool,
-    /// The answer to what the reader just did.
+    /// The result of the user's last action.
     #[prop(optional_no_strip)]
     flash: Option<Flash>,
-    /// The page; its first element is an `<h1>` or holds one.
+    /// The page content. Its first element must be or contain an `<h1>`.
     children: Children,
 ) -> impl IntoView {
     view! {
@@ -26,7 +26,7 @@ pub fn BareFrame(
                 </a>
             </header>
             <main class=if wide { "bare-main bare-wide" } else { "bare-main" } id="main">
-                // Not `live`: on the login page, the first field has the focus.
+                // The notice isn't `live`, because the login page's first field has the focus.
                 {flash.map(|flash| view! { <Notice tone=flash.tone attr:role="status"><p>{flash.text}</p></Notice> })}
                 {children()}
             </main>

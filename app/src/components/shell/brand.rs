@@ -1,8 +1,8 @@
-//! The mark: two signatures on one line, the second one the counter-signature.
+//! The logo: two check marks on a line, for a signature and its countersignature.
 
 use leptos::prelude::*;
 
-/// The logo mark, in the accent colour; `public/favicon.svg` is the same drawing.
+/// Renders the logo in the accent colour. `public/favicon.svg` has the same drawing.
 #[component]
 pub fn BrandMark() -> impl IntoView {
     view! {

@@ -1,4 +1,4 @@
-//! The answer to what the reader just did, on the page they come to next.
+//! Flash messages, which report the result of an action on the next page.
 
 use leptos::prelude::*;
 use words::view;
@@ -8,33 +8,31 @@ use crate::kit::{Glyph, Icon, Notice, Script, Tone, given};
 /// A message that is shown once, above the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Flash {
-    /// How it ended.
     pub tone: Tone,
-    /// What happened, in one sentence. A second line tells how things stand.
+    /// One sentence that says what happened. An optional second line describes the current status.
     pub text: String,
-    /// The page of what it is about, where that isn't this one.
+    /// A link to the message's subject, if that is on another page.
     pub about: Option<String>,
 }
 
 impl Flash {
-    /// It worked.
+    /// Creates a success message.
     pub fn ok(text: impl Into<String>) -> Self {
         Self { tone: Tone::Ok, text: text.into(), about: None }
     }
 
-    /// It did not, and the text says why.
+    /// Creates an error message.
     pub fn danger(text: impl Into<String>) -> Self {
         Self { tone: Tone::Danger, text: text.into(), about: None }
     }
 
-    /// With a link to what it is about.
     #[must_use]
     pub fn about(self, about: Option<String>) -> Self {
         Self { about, ..self }
     }
 }
 
-/// The place of the message; nothing when there is none. It stays until the reader dismisses it or leaves the page.
+/// Renders the flash message, if any. It stays until the user dismisses it or leaves the page.
 #[component]
 pub(super) fn FlashArea(flash: Option<Flash>) -> impl IntoView {
     flash.map(|Flash { tone, text, about }| {

@@ -1,4 +1,4 @@
-//! The frame of every page inside.
+//! The layout of all pages for logged-in members.
 
 use leptos::prelude::*;
 use words::view;
@@ -16,37 +16,32 @@ use super::{
 use crate::form::OnceScript;
 use crate::kit::{Glyph, LinkButton, Variant};
 
-/// The bar, the navigation, and the page in the middle. The page itself is a `<div class="page">`.
+/// Renders the top bar and the navigation around a page. The page must be a `<div class="page">`.
 #[component]
 pub fn Frame(
-    /// The areas of the product.
     items: Vec<NavItem>,
-    /// The path of this page, without its query.
+    /// The current page's path, without the query.
     #[prop(into)]
     path: String,
-    /// The reader's organizations; one of them is the current one.
+    /// The user's organizations, including the current one.
     organizations: Vec<OrganizationLink>,
-    /// Where the manual helps with this page.
+    /// The link to the manual's section for this page.
     help: &'static str,
-    /// What the reader is told, in the bar.
+    /// The notification bell in the top bar.
     bell: AnyView,
-    /// What the reader must see above every page: their break-glass session, an audit log that does not hold.
+    /// A banner above every page, such as for an active break-glass session or an audit log that failed verification.
     #[prop(optional)]
     bar: Option<AnyView>,
-    /// The reader.
     me: Me,
-    /// The reader's theme.
     #[prop(optional)]
     theme: Theme,
-    /// The answer to what the reader just did.
+    /// The result of the user's last action.
     #[prop(optional_no_strip)]
     flash: Option<Flash>,
-    /// From where the page follows what happens.
     live: LiveFrom,
-    /// Where the theme form comes back to: path and query of this page. The path, if empty.
+    /// The path and query that the theme form redirects back to. Defaults to `path`.
     #[prop(into, optional)]
     return_to: String,
-    /// The page.
     children: Children,
 ) -> impl IntoView {
     let return_to = if return_to.is_empty() { path.clone() } else { return_to };

@@ -1,4 +1,4 @@
-//! What keeps a page true while it is read: `public/live.js`, and what that has to know.
+//! Loads and configures `public/live.js`, which keeps an open page up to date.
 
 use governance::ids::MemberId;
 use leptos::prelude::*;
@@ -7,21 +7,21 @@ use words::view;
 use crate::kit::Script;
 use crate::kit::script::versioned;
 
-/// From where a page follows what happens.
+/// The initial state that the live update script starts from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LiveFrom {
-    /// The organization's newest event when the page began to be made.
+    /// The organization's newest event when rendering began.
     pub since: i64,
-    /// The reader.
+    /// The logged-in member.
     pub me: MemberId,
-    /// How many requests wait for the reader.
+    /// The number of requests that await the member's review.
     pub waiting: u64,
 }
 
-/// The place where others' acts are told, and the script. The page is complete without it.
+/// Renders the status region that announces other members' actions, and its script. Pages also work without it.
 #[component]
 pub(super) fn Live(from: LiveFrom) -> impl IntoView {
-    // The script that follows the server. It's beside the first.
+    // `live.js` loads this second script, which subscribes to the server's events.
     let follow = versioned("follow.js", include_str!("../../../../public/follow.js"));
     view! {
         <div

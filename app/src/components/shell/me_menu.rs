@@ -1,20 +1,18 @@
-//! The reader.
+//! The user menu in the top bar.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Avatar, Form, Glyph, Menu, MenuItem};
 
-/// Who reads the page.
+/// The logged-in user, as shown in the user menu.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Me {
-    /// Their name.
     pub name: String,
-    /// The address they log in with.
     pub email: String,
 }
 
-/// The account page, the manual and the way out; logging out posts to `/logout`.
+/// Links to the account page and the manual, and has a button that posts to `/logout`.
 #[component]
 pub(super) fn MeMenu(me: Me) -> impl IntoView {
     let label = t!(frame.account_label, name = me.name);

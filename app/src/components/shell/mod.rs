@@ -1,5 +1,7 @@
-//! The frame round every page: the bar above, the navigation beside it (at the bottom of a phone), and the bare frame of
-//! the pages outside (login, set-up, errors). Menus are native popovers and forms, so all of it works without JavaScript.
+//! Page layouts: the top bar and navigation of the application, and the minimal layout for login, setup and error
+//! pages.
+//!
+//! Menus are native popovers and forms, so they work without JavaScript.
 
 mod bare;
 mod brand;

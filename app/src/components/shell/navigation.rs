@@ -1,11 +1,11 @@
-//! The main navigation: a column, and on a phone a bar at the bottom with what people use most.
+//! The main navigation: a sidebar on wide screens, and a bottom bar with the most used items on phones.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Count, Glyph, Icon, VisuallyHidden};
 
-/// One area of the product.
+/// A navigation link to one area of the product.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NavItem {
     label: String,
@@ -15,18 +15,18 @@ pub struct NavItem {
 }
 
 impl NavItem {
-    /// An area: what it is called (short enough for a phone), where it is, and its icon.
+    /// Creates an item. The label must be short enough for a phone's bottom bar.
     pub fn new(label: impl Into<String>, href: impl Into<String>, glyph: Glyph) -> Self {
         Self { label: label.into(), href: href.into(), glyph, waiting: None }
     }
 
-    /// With how many things in it wait for the reader.
+    /// Adds a counter of the things in this area that wait for the user.
     #[must_use]
     pub fn waiting(self, waiting: u64) -> Self {
         Self { waiting: Some(waiting), ..self }
     }
 
-    /// The value of `aria-current` on this path: the page itself, or the area that it belongs to.
+    /// Returns `"page"` if `path` is this item's page, and `"true"` if it's a page below it.
     fn current(&self, path: &str) -> Option<&'static str> {
         match path.strip_prefix(self.href.as_str()) {
             Some("") => Some("page"),
@@ -36,17 +36,17 @@ impl NavItem {
     }
 }
 
-/// How many places the bar of a phone has. Where there are more areas, the last one is "More".
+/// The number of slots in a phone's bottom bar. If there are more items, the last slot is "More".
 const PLACES: usize = 5;
 
-/// Whether a phone's bar shows the area at this place. It shows the first ones, and always the current one.
+/// Returns whether a phone's bottom bar shows the item at `index`. It shows the first items and the current one.
 fn is_in_bar(place: usize, count: usize, current: Option<usize>) -> bool {
-    // Beside "More". An area that would be behind that stands here while it's open.
+    // The slot next to "More". If the current item would be hidden under "More", it takes this slot.
     let last = PLACES - 2;
     count <= PLACES || place < last || place == current.unwrap_or(last).max(last)
 }
 
-/// The areas, with the one of `path` marked.
+/// Renders the navigation and highlights the item that `path` belongs to.
 #[component]
 pub(super) fn Navigation(items: Vec<NavItem>, path: String) -> impl IntoView {
     let (count, current) = (items.len(), items.iter().position(|item| item.current(&path).is_some()));

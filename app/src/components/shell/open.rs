@@ -1,4 +1,4 @@
-//! The frame of the pages that everyone can read, for people who aren't logged in.
+//! The layout of public pages for visitors who aren't logged in.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,14 +7,12 @@ use super::{BrandMark, Theme, theme::ThemeMenu};
 use crate::kit::LinkButton;
 use crate::page;
 
-/// The bar and the page.
+/// Renders a top bar with a login link and the theme menu above the page.
 #[component]
 pub fn OpenFrame(
-    /// The reader's theme.
     theme: Theme,
-    /// Path and query of this page. The theme form and the login lead back to it.
+    /// The current page's path and query. The theme form and the login redirect back to it.
     return_to: String,
-    /// The page.
     children: Children,
 ) -> impl IntoView {
     view! {

@@ -1,22 +1,20 @@
-//! Which organization the reader is in, and the way to the others.
+//! The organization switcher in the top bar.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Form, Glyph, Icon, Menu, MenuItem};
 
-/// An organization that the reader is a member of.
+/// An organization that the user is a member of.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OrganizationLink {
-    /// What the form sends.
     pub id: String,
-    /// What it is called.
     pub name: String,
-    /// Whether it is the one that is open.
+    /// Whether the user is currently working in this organization.
     pub current: bool,
 }
 
-/// The open organization's name; with more than one, a menu that posts the chosen one to `/organization`.
+/// Shows the current organization's name. With several organizations, it's a menu that posts to `/organization`.
 #[component]
 pub(super) fn OrganizationMenu(organizations: Vec<OrganizationLink>) -> impl IntoView {
     let name = organizations.iter().find(|one| one.current).map(|one| one.name.clone()).unwrap_or_default();

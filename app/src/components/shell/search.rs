@@ -1,20 +1,20 @@
-//! The search over any page.
+//! The search dialog, which opens on top of any page.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{FilterForm, Glyph, Icon, Script};
 
-/// The id of the results, on the search page and in the dialog.
+/// The element ID of the results, both on the search page and in the dialog.
 pub const FOUND: &str = "found";
 
-/// What the search field says.
+/// The accessible label of the search field.
 pub const SEARCH_LABEL: &str = t!(search.field_label);
 
-/// A link to the search page. Where scripts run, it opens the search over the page, and so does Ctrl+K.
+/// Renders a link to the search page. With JavaScript, the link and Ctrl+K open a dialog instead.
 #[component]
 pub(super) fn SearchDialog(
-    /// The path of the page. The search page has what is in the dialog.
+    /// The current page's path. The search page itself gets no dialog.
     path: String,
 ) -> impl IntoView {
     let dialog = (path != "/search").then(|| {

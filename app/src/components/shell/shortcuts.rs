@@ -1,21 +1,19 @@
-//! Whether single keys do something.
+//! The setting that turns single-key shortcuts on or off.
 
-/// The reader's choice about keyboard shortcuts. The server keeps it in the cookie `shortcuts`; a page that finds them
-/// off leaves out what listens to keys.
+/// Whether the user wants keyboard shortcuts. Stored in the `shortcuts` cookie. If they're off, pages omit their key
+/// handlers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Shortcuts {
-    /// Pages that have some listen to them.
     #[default]
     On,
-    /// No page does.
     Off,
 }
 
 impl Shortcuts {
-    /// Every choice, in the order of the account page.
+    /// All values, in the order of the account page.
     pub const ALL: [Self; 2] = [Self::On, Self::Off];
 
-    /// The value in the cookie and in the form field `shortcuts`.
+    /// Returns the value used in the cookie and in the `shortcuts` form field.
     pub fn key(self) -> &'static str {
         match self {
             Self::On => "on",
@@ -23,12 +21,11 @@ impl Shortcuts {
         }
     }
 
-    /// The choice with this key; anything unknown leaves them on.
+    /// Parses a key. An unknown key means `On`.
     pub fn from_key(key: &str) -> Self {
         if key == Self::Off.key() { Self::Off } else { Self::On }
     }
 
-    /// What it is called.
     pub fn label(self) -> &'static str {
         match self {
             Self::On => t!(account.shortcuts_on),

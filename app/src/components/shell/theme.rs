@@ -1,27 +1,25 @@
-//! Light, dark, or whatever the system says.
+//! The colour theme setting and its menu.
 
 use leptos::prelude::*;
 use words::view;
 
 use crate::kit::{Form, Glyph, Icon, Menu, MenuItem};
 
-/// The reader's choice of colours. The server keeps it in the cookie `theme` and writes it as `data-theme` on `<html>`.
+/// The user's colour theme. The server stores it in the `theme` cookie and renders it as `data-theme` on `<html>`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Theme {
-    /// Follows the system.
+    /// Follows the operating system's setting.
     #[default]
     System,
-    /// Always light.
     Light,
-    /// Always dark.
     Dark,
 }
 
 impl Theme {
-    /// Every choice, in the order of the menu.
+    /// All themes, in menu order.
     pub const ALL: [Self; 3] = [Self::System, Self::Light, Self::Dark];
 
-    /// The value in the cookie and in the form field `theme`.
+    /// Returns the value used in the cookie and in the `theme` form field.
     pub fn key(self) -> &'static str {
         match self {
             Self::System => "system",
@@ -30,17 +28,16 @@ impl Theme {
         }
     }
 
-    /// The choice with this key; anything unknown follows the system.
+    /// Parses a key. An unknown key means `System`.
     pub fn from_key(key: &str) -> Self {
         Self::ALL.into_iter().find(|theme| theme.key() == key).unwrap_or_default()
     }
 
-    /// The value of `data-theme` on `<html>`: absent when the system decides.
+    /// Returns the value of `data-theme` on `<html>`, or `None` for the system theme.
     pub fn attribute(self) -> Option<&'static str> {
         (self != Self::System).then(|| self.key())
     }
 
-    /// What it is called.
     pub fn label(self) -> &'static str {
         match self {
             Self::System => t!(frame.theme_system),
@@ -49,7 +46,6 @@ impl Theme {
         }
     }
 
-    /// Its icon.
     pub fn glyph(self) -> Glyph {
         match self {
             Self::System => Glyph::Monitor,
@@ -59,7 +55,7 @@ impl Theme {
     }
 }
 
-/// The theme switch: a form that posts to `/theme`.
+/// Renders the theme menu as a form that posts to `/theme`.
 #[component]
 pub(super) fn ThemeMenu(theme: Theme, return_to: String) -> impl IntoView {
     let choices: Vec<_> = Theme::ALL

@@ -1,4 +1,4 @@
-//! Result: the verdict first, then every policy with its reasons.
+//! Components for the policy simulator's result: the verdict, then each policy with its reasons.
 
 mod policy;
 mod result;

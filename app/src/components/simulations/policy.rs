@@ -1,4 +1,4 @@
-//! One policy of a simulation.
+//! The simulation result of a single policy.
 
 use governance::policy::{Mode, Scope};
 use governance::wire::requests::BindingRef;
@@ -10,10 +10,10 @@ use super::tree::{Reasons, Tree};
 use crate::components::policies::scope::capital;
 use crate::kit::{Badge, Disclosure, Glyph, Notice, Tone};
 
-/// How many people stand in the open.
+/// The number of approvers that are named in the collapsed summary.
 const NAMED: usize = 8;
 
-/// A policy that applies: where it stands, who may approve, and why.
+/// Shows a policy that applies: its status, why it applies and who can approve.
 #[component]
 pub(super) fn Applying(policy: SimulatedPolicy, standing: SimulatedStanding) -> impl IntoView {
     let badge = match (standing.mode, standing.satisfied) {
@@ -53,7 +53,7 @@ pub(super) fn Applying(policy: SimulatedPolicy, standing: SimulatedStanding) -> 
     }
 }
 
-/// "Bound to environment api / production."
+/// Describes the bindings in a sentence, such as "Bound to environment api / production."
 fn bound(bindings: &[BindingRef]) -> String {
     let place = |binding: &BindingRef| match binding.level {
         Scope::Organization => t!(simulator.the_organization).to_owned(),
@@ -62,7 +62,7 @@ fn bound(bindings: &[BindingRef]) -> String {
     t!(simulator.bound_to, places = bindings.iter().map(place).collect::<Vec<_>>().join(t!(simulator.bound_and)))
 }
 
-/// Who may approve, and why each may.
+/// Lists the members who can approve, and why each of them is eligible.
 #[component]
 fn People(people: Vec<EligibleMember>) -> impl IntoView {
     if people.is_empty() {
@@ -79,7 +79,7 @@ fn People(people: Vec<EligibleMember>) -> impl IntoView {
     view! { <Disclosure summary class="disclosure-small"><ul class="grid gap-1 text-sm">{lines.collect_view()}</ul></Disclosure> }.into_any()
 }
 
-/// A policy that does not apply: the first reason why, and the others below it.
+/// Shows a policy that doesn't apply, with the first unmet condition above a collapsed list of all conditions.
 #[component]
 pub(super) fn NotApplying(policy: SimulatedPolicy) -> impl IntoView {
     let reason = policy.why.because.iter().find(|reason| !reason.holds).map(|reason| reason.says.clone());

@@ -1,4 +1,4 @@
-//! The answer of the simulator.
+//! The result of a policy simulation.
 
 use governance::gate::Gate;
 use governance::request::{StateName, Verdict};
@@ -12,7 +12,7 @@ use crate::components::requests::finish::FinishLine;
 use crate::kit::{Card, Glyph, Icon, Notice, Tone, VisuallyHidden, absolute};
 use crate::moment::Moment;
 
-/// What would happen: the verdict, how the reviews would be received, and every policy.
+/// Shows the simulated verdict, whether each review would be accepted, and the result of each policy.
 #[component]
 pub fn SimulationResult(simulation: SimulationView, moment: Moment) -> impl IntoView {
     let tone = match (simulation.gate, simulation.state) {

@@ -1,15 +1,15 @@
-//! A finding with its reasons, as deep as they go.
+//! Renders an evaluation finding and its nested reasons as a tree.
 
 use governance::evaluation::Finding;
 use leptos::prelude::*;
 
 use crate::kit::{Glyph, Icon, VisuallyHidden};
 
-/// A finding; what it rests on opens below it.
+/// Shows a finding that expands to its reasons.
 #[component]
 pub(super) fn Tree(
     finding: Finding,
-    /// Open from the beginning.
+    /// Whether the finding starts expanded.
     #[prop(optional)]
     open: bool,
 ) -> impl IntoView {
@@ -27,7 +27,7 @@ pub(super) fn Tree(
     .into_any()
 }
 
-/// What a finding rests on, open all the way down.
+/// Lists a finding's reasons, fully expanded.
 #[component]
 pub(super) fn Reasons(because: Vec<Finding>) -> impl IntoView {
     let reasons = because.into_iter().map(|finding| view! { <li><Tree finding open=true /></li> });

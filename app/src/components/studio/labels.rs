@@ -1,8 +1,8 @@
-//! What the fields of the editor are called.
+//! The labels of the policy editor's fields, for use in error messages.
 
 use crate::refused::{quoted, sentence};
 
-/// The labels of the fields of which something can be wrong, in their order. Each is what stands at the field itself.
+/// The name and label of each field that can have an error, in form order. Labels must match those in the form.
 pub const LABELS: [(&str, &str); 26] = [
     ("name", t!(editor.name_label)),
     ("description", t!(editor.description_label)),
@@ -32,13 +32,13 @@ pub const LABELS: [(&str, &str); 26] = [
     ("reason", t!(editor.reason_label)),
 ];
 
-/// The label of a field; its name where it has none.
+/// Returns a field's label, or its name if it has no label.
 pub fn label(field: &str) -> &str {
     LABELS.iter().find(|(name, _)| *name == field).map_or(field, |(_, label)| *label)
 }
 
-/// What is wrong with a field, as a sentence that calls other fields by their labels. The rules name them as REST and
-/// files do (`startHour`); what someone typed is quoted and stays as it is.
+/// Formats a validation message as a sentence, and replaces API field names such as `startHour` with their labels.
+/// Quoted user input is left unchanged.
 pub fn in_labels(message: &str) -> String {
     let part = |text: &str| if text.ends_with('”') { text.to_owned() } else { labelled(text) };
     sentence(&quoted(message).split_inclusive(['“', '”']).map(part).collect::<String>())
@@ -47,7 +47,7 @@ pub fn in_labels(message: &str) -> String {
 fn labelled(text: &str) -> String {
     LABELS.iter().fold(text.to_owned(), |text, (field, label)| {
         let name = field.rsplit('.').next().unwrap_or(field);
-        // A name of one word ("scope") is a word like any other.
+        // Only replace camelCase names. A single word such as "scope" could be ordinary text.
         if name.contains(char::is_uppercase) { text.replace(name, &format!("“{label}”")) } else { text }
     })
 }

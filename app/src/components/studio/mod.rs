@@ -1,4 +1,4 @@
-//! The preview of a policy beside its editor: rendered with the page, and again whenever a field changes.
+//! The policy preview next to the policy editor. It's rendered with the page, and again whenever a field changes.
 
 mod labels;
 mod next;

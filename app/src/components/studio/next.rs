@@ -1,4 +1,4 @@
-//! When a policy applies in the coming days.
+//! Lists the times at which a policy applies in the coming days.
 
 use governance::preview::When;
 use leptos::prelude::*;
@@ -6,10 +6,10 @@ use words::view;
 
 use crate::kit::{Disclosure, Glyph, Icon};
 
-/// How many spans stand open.
+/// The number of time spans that are shown before the rest is collapsed.
 const OPEN: usize = 8;
 
-/// The spans of the next seven days, and the changes of the clock among them.
+/// Lists the time spans in the next seven days in which the policy applies, and any daylight saving changes.
 #[component]
 pub(super) fn NextDays(when: When) -> impl IntoView {
     let changes: Vec<_> = when

@@ -1,4 +1,4 @@
-//! Who can approve, and whether that is enough.
+//! Previews who can approve under a policy, and whether its quorum can be met.
 
 use governance::letters::capital;
 use governance::preview::{Approving, Preview};
@@ -7,21 +7,22 @@ use words::view;
 
 use crate::kit::{Disclosure, Glyph, Icon, Notice, Tone};
 
-/// How many names of one ground stand open, and how many stand there at all.
+/// The number of names per group that are shown before the rest is collapsed.
 const OPEN: usize = 8;
 const MOST: usize = 200;
 
-/// Whether it can be satisfied: by whom, for whom not, or why not at all.
+/// Shows whether the quorum can be met: the smallest sufficient set of approvers, the requesters for whom it can't be
+/// met, or the reasons why it can never be met.
 #[component]
 pub(super) fn Satisfiable(
     infeasible: Vec<String>,
     in_vain: Vec<String>,
-    /// Whether no one's requests could be approved.
+    /// Whether the quorum can't be met for any requester.
     for_all: bool,
     smallest: Option<String>,
 ) -> impl IntoView {
     if for_all {
-        // Not even one request could be approved, so nothing is said of how it could be.
+        // No request could be approved, so there's no sufficient set of approvers to show.
         let lines: Vec<_> = in_vain.into_iter().map(|line| view! { <li>{line}"."</li> }).collect();
         return view! {
             <Notice tone=Tone::Warn title=t!(preview.no_one_yet_title)>
@@ -60,7 +61,7 @@ pub(super) fn Satisfiable(
     .into_any()
 }
 
-/// Everyone who can approve, by the ground on which they may.
+/// Lists all eligible approvers, grouped by the reason why they're eligible.
 #[component]
 pub(super) fn WhoCanApprove(preview: Preview) -> impl IntoView {
     if preview.approvers.is_empty() {

@@ -1,4 +1,4 @@
-//! What stands in the way of saving.
+//! Lists the validation errors that prevent saving a policy.
 
 use governance::FieldErrors;
 use leptos::prelude::*;
@@ -6,7 +6,7 @@ use words::view;
 
 use super::{in_labels, label};
 
-/// Each field that cannot be saved as it is, with the way to it; nothing where all can.
+/// Lists each invalid field with a link to it. Renders nothing if all fields are valid.
 #[component]
 pub(super) fn Problems(problems: FieldErrors) -> impl IntoView {
     (!problems.is_empty()).then(|| {

@@ -1,4 +1,4 @@
-//! The whole preview.
+//! The cards of the policy preview.
 
 use governance::preview::{Draft, Preview};
 use leptos::prelude::*;
@@ -10,17 +10,18 @@ use super::problems::Problems;
 use super::week::WeekPicture;
 use crate::kit::Card;
 
-/// The sentence, the week, the next days, and who can approve. Each part changes only when what it says does, so a
-/// screen reader is told of the sentence and of whether it can be satisfied, and of nothing else.
+/// Shows the policy's summary sentence, its weekly schedule, the next days and its approvers.
+///
+/// The live regions are memoized, so a screen reader announces the sentence and the feasibility only when they change.
 #[component]
 pub fn StudioView(
-    /// What the form says now.
+    /// The preview and the errors for the form's current values.
     #[prop(into)]
     draft: Signal<Draft>,
-    /// The preview is of an earlier state of the form, which could be read.
+    /// Whether the preview is of the last valid state, because the form's current values can't be parsed.
     #[prop(into, optional)]
     stale: Signal<bool>,
-    /// The button that posts the form to get the preview.
+    /// The button that posts the form to get a preview from the server.
     #[prop(optional)]
     button: Option<AnyView>,
 ) -> impl IntoView {
@@ -35,7 +36,7 @@ pub fn StudioView(
     let satisfiable = Memo::new(move |_| {
         draft.with(|draft| {
             let preview = draft.preview.as_ref()?;
-            // Only what is said here: a screen reader is told of it again when it changes.
+            // Memoize only the values shown here, because a screen reader announces every change.
             Some((
                 preview.infeasible.clone(),
                 preview.in_vain.clone(),

@@ -1,4 +1,4 @@
-//! The week in which a policy applies, as a picture.
+//! The weekly schedule of a policy, drawn as a grid.
 
 use governance::policy::{TimeMatch, Week, Weekday};
 use governance::preview::When;
@@ -6,8 +6,8 @@ use leptos::prelude::*;
 
 use crate::kit::VisuallyHidden;
 
-/// Seven days by 24 hours, and the same in words. Where the other choice of "Day and hours" would make a difference,
-/// the cells that differ are outlined.
+/// Draws a grid of seven days by 24 hours, with a text version. Outlines the cells that show the effect of the other
+/// "Day and hours" option.
 #[component]
 pub(super) fn WeekPicture(when: When) -> impl IntoView {
     let cell = |day: Weekday, hour: u8| {
@@ -40,7 +40,7 @@ pub(super) fn WeekPicture(when: When) -> impl IntoView {
         view! { <p class="week-legend"><i class=swatch aria-hidden="true"></i><span>{text}<VisuallyHidden>{format!(" {}.", other.says())}</VisuallyHidden></span></p> }
     });
     view! {
-        // The text below says the same.
+        // Hidden from screen readers, because the text below has the same information.
         <div class="week" aria-hidden="true">
             {rows}
             <div class="week-hours"><b></b><span>"0"</span><span>"6"</span><span>"12"</span><span>"18"</span></div>
@@ -50,7 +50,8 @@ pub(super) fn WeekPicture(when: When) -> impl IntoView {
     }
 }
 
-/// Whether the other choice makes a difference to a cell: what it would add to "both", what it would leave of "either".
+/// Returns whether to outline a cell. With "both", these are the cells that "either" would add. With "either", they're
+/// the cells that "both" would keep.
 fn outlined(time_match: TimeMatch, week: Week, other: Week, day: Weekday, hour: u8) -> bool {
     other.covers(day, hour) && (time_match == TimeMatch::Any || !week.covers(day, hour))
 }

@@ -1,19 +1,19 @@
-//! The drawings of the icons: path data of Lucide 1.62 (ISC licence, `LICENSE-lucide.txt` beside this file).
-//! A new icon is one line here, copied from the npm package `lucide-static`.
+//! SVG path data of the icons, from Lucide 1.62 (ISC licence, see `LICENSE-lucide.txt` in this directory).
+//!
+//! To add an icon, copy its SVG elements from the npm package `lucide-static` into a new line.
 
 macro_rules! glyphs {
     ($($name:ident $drawing:literal)*) => {
-        /// Which drawing an [`Icon`](super::Icon) shows. The names are Lucide's.
+        /// The symbol that an [`Icon`](super::Icon) shows. Variants have Lucide's names.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Glyph {
             $($name,)*
         }
 
         impl Glyph {
-            /// Every glyph there is.
             pub const ALL: &[Self] = &[$(Self::$name,)*];
 
-            /// The SVG elements inside a 24 by 24 view box.
+            /// Returns the SVG elements for a 24 by 24 view box.
             pub fn drawing(self) -> &'static str {
                 match self {
                     $(Self::$name => $drawing,)*

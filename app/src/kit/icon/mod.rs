@@ -1,4 +1,4 @@
-//! Icons, drawn inline, so that they take the colour of the text and need no other request.
+//! Inline SVG icons, which inherit the text colour and need no extra request.
 
 mod glyph;
 
@@ -7,17 +7,16 @@ use leptos::prelude::*;
 
 use super::{classes, given};
 
-/// One icon, 16 px unless a class says otherwise (`icon-sm`, `icon-lg`).
+/// An icon, 16 px unless it has the class `icon-sm` or `icon-lg`.
 ///
-/// Decoration by default, since a word stands beside it. An icon that stands alone takes a `label`.
+/// Icons are hidden from screen readers by default. An icon without adjacent text needs a `label`.
 #[component]
 pub fn Icon(
-    /// The drawing.
     glyph: Glyph,
-    /// What a screen reader says instead of the drawing.
+    /// The accessible name.
     #[prop(into, optional)]
     label: String,
-    /// More classes.
+    /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
 ) -> impl IntoView {

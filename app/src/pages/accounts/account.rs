@@ -1,4 +1,4 @@
-//! `/account`: what belongs to the person, and how the open organization reaches them.
+//! `/account`: the user's personal settings, and their notification preferences in the current organization.
 
 use governance::wire::notifications::NotificationPreferences;
 use governance::wire::service_accounts::CodeHostNames;
@@ -34,16 +34,15 @@ struct Shown {
     second_factors: SecondFactors,
     linked: Vec<Linked>,
     sessions: Vec<SessionLine>,
-    /// The reader's names at GitHub and GitLab.
+    /// The user's GitHub and GitLab usernames.
     names: CodeHostNames,
     delegations: OwnDelegations,
     wanted: NotificationPreferences,
-    /// Whether the server sends email.
     mail: bool,
     moment: Moment,
 }
 
-/// Name and address, how one logs in and where one did, names at code hosts, delegations, notifications, theme, keys.
+/// Shows the profile, login methods, sessions, code host usernames, delegations, notifications, theme and shortcuts.
 #[component]
 pub fn AccountPage() -> impl IntoView {
     page::inside(load(), |shown| {
@@ -120,15 +119,17 @@ async fn load() -> Result<Shown, Refused> {
     })
 }
 
-/// What the page needs of a session's data.
+/// The parts of a stored session that this page needs.
 #[derive(Deserialize)]
 struct Data {
+    /// The logged-in user, and the time of their last activity.
     who: Who,
-    /// Sessions of earlier releases have none until they are used again.
+    /// Sessions from earlier releases have no browser until they're used again.
     browser: Option<Browser>,
 }
 
-/// A session, which is this one if its browser is given; `None` where the log-in still waits for its second factor.
+/// Builds a row of the session list. Pass `current_browser` only for the current session. Returns `None` if the login
+/// is still waiting for its second factor.
 fn line(record: Record, here: Option<Browser>) -> Option<SessionLine> {
     let data = serde_json::from_slice::<Data>(&record.data).ok()?;
     let current = here.is_some();
@@ -146,7 +147,7 @@ fn line(record: Record, here: Option<Browser>) -> Option<SessionLine> {
 #[component]
 fn ProfileCard(
     viewer: Viewer,
-    /// Whether the address is verified; absent where nothing can verify it.
+    /// Whether the email address is verified, or `None` if it can't be verified because the server sends no email.
     verified: Option<bool>,
 ) -> impl IntoView {
     let organizations: Vec<_> = viewer.memberships.iter().map(|held| held.organization.name.clone()).collect();

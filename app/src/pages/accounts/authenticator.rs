@@ -1,4 +1,4 @@
-//! `/account/authenticator`: adding an authenticator app.
+//! `/account/authenticator`: adds an authenticator app as a second factor.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -15,8 +15,8 @@ use crate::server_functions::factors::AddApp;
 use crate::session::visit;
 use crate::{Refused, form, page};
 
-/// The QR code that an app reads, and the field for its first code. Also for someone who can open no organization without a
-/// second factor.
+/// Shows the QR code for the app, and a field for its first code. Also works for users who are locked out of all their
+/// organizations until they add a second factor.
 #[component]
 pub fn AuthenticatorPage() -> impl IntoView {
     page::load(
@@ -24,7 +24,7 @@ pub fn AuthenticatorPage() -> impl IntoView {
             let visit = visit()?;
             let login = visit.login().await?;
             if !SecondFactors::load().await?.can_change {
-                // There they confirm who they are.
+                // The user must first confirm their identity on the account page.
                 page::redirect("/account#second-factor");
                 return Ok(None);
             }

@@ -1,4 +1,4 @@
-//! A one-time address that leads nowhere any more.
+//! The page for a one-time link that is invalid, used or expired.
 
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -8,13 +8,13 @@ use crate::components::shell::BareFrame;
 use crate::kit::{Card, EmptyState, Glyph, LinkButton};
 use crate::{Refused, page};
 
-/// Why an address may have stopped working, and where a new one comes from. The response says 404.
+/// Explains why the link no longer works and how to get a new one. Responds with 404.
 #[component]
 pub fn DeadLink(
-    /// What the address was for.
+    /// An explanation that is specific to the kind of link.
     #[prop(into)]
     text: String,
-    /// How to get a new one.
+    /// Instructions for getting a new link.
     children: Children,
 ) -> impl IntoView {
     page::answer(&Refused::not_found());

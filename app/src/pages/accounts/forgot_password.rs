@@ -1,4 +1,4 @@
-//! `/login/forgot-password`.
+//! `/login/forgot-password`: requests a password reset link.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -12,7 +12,7 @@ use crate::server_functions::accounts::RequestPasswordReset;
 use crate::session::system;
 use crate::{Refused, form, page};
 
-/// A link by email, or whom to ask where the server sends none.
+/// Offers to email a reset link. If the server can't send email, it tells the user to ask an admin.
 #[component]
 pub fn ForgotPasswordPage() -> impl IntoView {
     let mail = async {

@@ -1,4 +1,4 @@
-//! `/invitations/{secret}`: joining an organization.
+//! `/invitations/{secret}`: accepts an invitation to an organization.
 
 use governance::wire::accounts::InvitationShown;
 use leptos::either::Either;
@@ -18,7 +18,7 @@ use crate::server_functions::invitations::AcceptInvitation;
 use crate::session::system;
 use crate::{Refused, form, page};
 
-/// Joining by a one-time address: with a new account, or by proving the one that the email address has.
+/// Lets the invitee create an account, or authenticate with the existing account of the invited email address.
 #[component]
 pub fn InvitationPage() -> impl IntoView {
     page::load(

@@ -1,4 +1,4 @@
-//! `/login`.
+//! `/login`: the login page.
 
 use leptos::prelude::*;
 use leptos_meta::Title;
@@ -16,8 +16,8 @@ use crate::server_functions::accounts::LogIn;
 use crate::session::{DemoLogins, caller, has_passwords, system};
 use crate::{Refused, form, page};
 
-/// Logging in, with its second step; leads to `?next=…` afterwards. Who is logged in is led there at once, and a server
-/// without an organization says how to set it up.
+/// Shows the login form or its second step, then redirects to `?next=…`. A logged-in user is redirected immediately. If
+/// the server has no organization yet, it redirects to `/`, which explains the setup.
 #[component]
 pub fn LoginPage() -> impl IntoView {
     page::load(

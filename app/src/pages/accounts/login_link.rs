@@ -1,4 +1,4 @@
-//! `/login/link/{secret}`: an owner gets in where no provider works.
+//! `/login/link/{secret}`: lets an owner log in when no identity provider works.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -15,7 +15,8 @@ use crate::server_functions::accounts::UseLoginLink;
 use crate::session::system;
 use crate::{Refused, form, page};
 
-/// Logging in by a one-time address. Looking at the page doesn't use it up, since programs do that by themselves.
+/// Logs in with a one-time link. Opening the page doesn't consume the link, because some programs open links
+/// automatically.
 #[component]
 pub fn LoginLinkPage() -> impl IntoView {
     page::load(

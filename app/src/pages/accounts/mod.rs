@@ -1,4 +1,4 @@
-//! Set-up, logging in, a forgotten password, joining, and one's own account.
+//! Pages for setup, login, password reset, invitations and the user's own account.
 
 mod account;
 mod authenticator;

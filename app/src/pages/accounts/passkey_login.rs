@@ -1,4 +1,4 @@
-//! Logging in with a passkey alone.
+//! Passwordless login with a passkey.
 
 use leptos::prelude::*;
 use service::accounts::factors::has_passkeys;
@@ -10,10 +10,10 @@ use crate::kit::{Button, Form, Glyph, Size};
 use crate::server_functions::factors::LogInWithPasskey;
 use crate::session::system;
 
-/// The button on the login page, where browsers have passkeys.
+/// Renders the login page's passkey button, if browsers support passkeys at the server's public URL.
 #[component]
 pub(super) fn PasskeyLogin(
-    /// Where logging in leads.
+    /// The path to redirect to after logging in.
     next: String,
 ) -> impl IntoView {
     let form = form::of::<LogInWithPasskey>();

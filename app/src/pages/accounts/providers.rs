@@ -1,4 +1,4 @@
-//! Logging in and joining without a password.
+//! Login and invitation pages that only offer identity providers.
 
 use governance::wire::accounts::InvitationShown;
 use leptos::prelude::*;
@@ -12,10 +12,10 @@ use crate::kit::{Card, ErrorSummary};
 use crate::server_functions::accounts::LogIn;
 use crate::server_functions::invitations::AcceptInvitation;
 
-/// The login page where passwords are turned off.
+/// The login page of a server that has passwords turned off.
 #[component]
 pub(super) fn ProviderLogin(
-    /// Where logging in leads.
+    /// The path to redirect to after logging in.
     next: String,
 ) -> impl IntoView {
     view! {
@@ -30,12 +30,11 @@ pub(super) fn ProviderLogin(
     }
 }
 
-/// The page of an invitation for someone without a password.
+/// The invitation page for someone who must join through an identity provider.
 #[component]
 pub(super) fn ProviderJoin(
-    /// The secret of the invitation.
+    /// The invitation's secret.
     secret: String,
-    /// Who is invited to what.
     shown: InvitationShown,
 ) -> impl IntoView {
     let title = t!(login.join_title, organization = shown.organization);

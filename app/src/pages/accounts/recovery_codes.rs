@@ -1,4 +1,4 @@
-//! `/account/recovery-codes`: new recovery codes, once.
+//! `/account/recovery-codes`: shows new recovery codes once.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -10,7 +10,7 @@ use crate::kit::{Card, CopyButton, LinkButton, Notice, Size, Tone, Variant};
 use crate::session::login;
 use crate::{Refused, form, page};
 
-/// The codes that the last post made.
+/// Shows the codes that the last form submission generated, or redirects to the account page if there are none.
 #[component]
 pub fn RecoveryCodesPage() -> impl IntoView {
     page::load(

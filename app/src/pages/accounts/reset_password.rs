@@ -1,4 +1,4 @@
-//! `/login/reset-password/{secret}`: a new password, by a one-time link.
+//! `/login/reset-password/{secret}`: sets a new password with a one-time link.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -15,7 +15,6 @@ use crate::server_functions::accounts::ResetPassword;
 use crate::session::system;
 use crate::{Refused, form, page};
 
-/// Choosing a new password without the old one.
 #[component]
 pub fn ResetPasswordPage() -> impl IntoView {
     page::load(

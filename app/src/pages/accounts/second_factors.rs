@@ -1,4 +1,4 @@
-//! What pages know of the reader's second factors.
+//! Loads the state of the user's second factors for the account and login pages.
 
 use service::accounts::factors::{self, OwnFactors};
 use service::accounts::providers;
@@ -6,23 +6,20 @@ use service::accounts::providers;
 use crate::Refused;
 use crate::session::visit;
 
-/// The reader's second factors, also of someone who can open no organization without one.
+/// The user's second factors. Can be loaded even if the user is locked out of all organizations until they add one.
 #[derive(Clone, Debug)]
 pub(super) struct SecondFactors {
     pub(super) own: OwnFactors,
-    /// Whether the reader confirmed lately enough who they are to change these.
+    /// Whether the user confirmed their identity recently enough to change their factors.
     pub(super) can_change: bool,
-    /// Whether browsers have passkeys at the public address.
+    /// Whether browsers support passkeys at the server's public URL.
     pub(super) has_passkeys: bool,
-    /// Whether the reader has a password that works here.
+    /// Whether the user has a password that this server accepts.
     pub(super) has_password: bool,
 }
 
 impl SecondFactors {
-    /// Those of this request's reader.
-    ///
-    /// # Errors
-    /// 401 when nobody is signed in.
+    /// Loads the factors of the logged-in user.
     pub(super) async fn load() -> Result<Self, Refused> {
         let visit = visit()?;
         let (system, login) = (visit.system(), visit.login().await?);

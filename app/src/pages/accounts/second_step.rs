@@ -1,4 +1,4 @@
-//! What the login page asks for after the password, or after a provider.
+//! The second login step, after the password or the identity provider.
 
 use governance::wire::accounts::Membership;
 use leptos::prelude::*;
@@ -17,17 +17,17 @@ use crate::server_functions::factors::FinishLogin;
 use crate::session::{Ways, visit};
 use crate::{Refused, page};
 
-/// What someone still has to do to be let in.
+/// The remaining step before a login is complete.
 #[derive(Clone, Debug)]
 pub(super) enum SecondStep {
-    /// Prove with a second factor who they are.
+    /// The user must authenticate with one of their second factors.
     Prove(Ways),
-    /// Add a second factor, which their organization requires, or open one of those that don't.
+    /// The organization requires a second factor. The user must add one, or switch to an organization that doesn't.
     Add(SecondFactors, Vec<Membership>),
 }
 
 impl SecondStep {
-    /// The step that is before this request's reader, if there is one.
+    /// Returns the current user's pending step, if any.
     pub(super) async fn load() -> Result<Option<Self>, Refused> {
         let visit = visit()?;
         if matches!(visit.caller().await, Err(Error::SecondFactorMissing)) {
@@ -39,7 +39,7 @@ impl SecondStep {
         Ok(Some(Self::Prove(Ways::from(&own))))
     }
 
-    /// The page for it, which leads to `next`.
+    /// Renders the step's page, which redirects to `next` on success.
     pub(super) fn view(self, next: String) -> AnyView {
         match self {
             Self::Prove(ways) => view! { <ProveForm ways next /> }.into_any(),
@@ -99,7 +99,7 @@ fn AddFirst(second_factors: SecondFactors, others: Vec<Membership>, next: String
     }
 }
 
-/// The way to the reader's organizations that require no second factor.
+/// Offers a button for each of the user's organizations that doesn't require a second factor.
 #[component]
 fn OtherOrganizations(others: Vec<Membership>) -> impl IntoView {
     let open = |held: Membership| {
@@ -120,7 +120,7 @@ fn OtherOrganizations(others: Vec<Membership>) -> impl IntoView {
     })
 }
 
-/// Ends the session, to log in as someone else.
+/// A button that ends the session, so that the user can log in as someone else.
 #[component]
 fn StartAgain() -> impl IntoView {
     view! {

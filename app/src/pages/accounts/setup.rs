@@ -1,4 +1,4 @@
-//! `/setup/{secret}`: the first organization and its owner.
+//! `/setup/{secret}`: creates the first organization and its owner.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -18,7 +18,7 @@ use crate::{Refused, form, page};
 
 const ZONES: &str = "zones";
 
-/// The set-up of a new installation, by a one-time address.
+/// Sets up a new installation with a one-time link.
 #[component]
 pub fn SetupPage() -> impl IntoView {
     page::load(
@@ -105,7 +105,7 @@ fn SetupForm(secret: String) -> impl IntoView {
     }
 }
 
-/// The time zone. At first it's that of the browser, and later what was typed.
+/// The time zone input. It defaults to the browser's zone, and keeps the submitted value after a refusal.
 #[component]
 fn OwnZone(form: Typed) -> impl IntoView {
     let field = view! { <TextInput value=form.value("timezone", "UTC") autocomplete="off" attr:list=ZONES /> };

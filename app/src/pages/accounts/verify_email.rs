@@ -1,4 +1,4 @@
-//! `/account/email/{secret}`: verifying an email address, by a one-time link.
+//! `/account/email/{secret}`: verifies an email address with a one-time link.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -15,7 +15,7 @@ use crate::server_functions::accounts::VerifyEmail;
 use crate::session::{login, system};
 use crate::{Refused, form, page};
 
-/// Asks before it verifies: some mail programs open every link by themselves.
+/// Asks for confirmation before verifying, because some mail clients open every link automatically.
 #[component]
 pub fn VerifyEmailPage() -> impl IntoView {
     page::load(

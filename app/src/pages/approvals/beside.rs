@@ -1,4 +1,4 @@
-//! The list beside a request: what is next, without a way back.
+//! The sidebar list on the request page, which lets reviewers move on without returning to the inbox.
 
 use governance::Action;
 use governance::ids::RequestId;
@@ -15,13 +15,14 @@ use crate::components::requests::marks::action_glyph;
 use crate::components::requests::visible::visible;
 use crate::kit::{Glyph, Icon, Script, classes};
 
-/// How many lines stand before the current one where the list can't scroll to it.
+/// The number of rows shown above the current one if the list can't be scrolled to it.
 const BEFORE: usize = 2;
 
-/// The id of the list for `public/live.js`, which changes its lines in place.
+/// The list's element ID. `public/live.js` uses it to update the rows in place.
 const LIVE: &str = "beside-list";
 
-/// The list from which a request was opened, as its address says; what needs the reader where it says nothing.
+/// The inbox list from which a request was opened, according to the URL. Defaults to the requests that await the user's
+/// review.
 #[derive(Clone, Debug)]
 pub struct Beside {
     pub list: Wanted,
@@ -29,13 +30,10 @@ pub struct Beside {
 }
 
 impl Beside {
-    /// Reads it.
-    ///
-    /// # Errors
-    /// Only internal ones: an address that means no list means an empty one.
+    /// Loads the list for the current URL. Invalid filters result in an empty list.
     pub async fn read(system: &System, caller: &Caller) -> Result<Self, Refused> {
         let list = Wanted::read();
-        // As many as the list has on a page of its own, so that the request is among them.
+        // Use the inbox's page size, so that the list includes the current request.
         let seek = Seek { after: list.after.clone(), limit: None };
         let lines = match requests::lines(system, caller, &list.filter(), &seek).await {
             Ok(found) => found.items,
@@ -45,7 +43,8 @@ impl Beside {
         Ok(Self { list, lines })
     }
 
-    /// The number of the request to decide after this one: the next in the list, or its first.
+    /// Returns the number of the next request to review, wrapping around to the first. Only the list of requests that
+    /// await the user's review has one.
     pub fn next(&self, current: RequestId) -> Option<u64> {
         let place = self.lines.iter().position(|line| line.id == current);
         let after = place.and_then(|place| self.lines.get(place + 1));
@@ -53,7 +52,7 @@ impl Beside {
         next.filter(|_| self.list.view == View::Waiting).map(|line| line.number)
     }
 
-    /// The list, with the request that is shown marked. Nothing where it is empty, or holds that request alone.
+    /// Renders the list with the current request highlighted. Returns `None` if it has no other request.
     pub fn view(self, current: RequestId) -> Option<AnyView> {
         let Self { list, lines } = self;
         if lines.iter().all(|line| line.id == current) {
@@ -84,7 +83,7 @@ impl Beside {
     }
 }
 
-/// A line. One that is `passed` stands far before the current one.
+/// Renders a row. `is_far_above` marks rows that are more than [`ROWS_BEFORE_CURRENT`] rows above the current one.
 fn row(line: Line, list: &Wanted, current: RequestId, passed: bool) -> AnyView {
     let emergency = line.bypassed || line.action == Action::BreakGlassInitiate;
     let what = format!("{} {}", line.verb, visible(&line.target).0);

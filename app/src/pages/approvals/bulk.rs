@@ -1,4 +1,4 @@
-//! Several requests, reviewed with one decision: what they are, and afterwards what came of each.
+//! The bulk review page, which reviews several requests with one decision and then shows the result for each.
 
 use governance::ids::RequestId;
 use governance::request::{Matter, TOGETHER_MOST};
@@ -25,13 +25,13 @@ use governance::payload::BoundInputs;
 
 struct Seen {
     chosen: Chosen,
-    /// The payload that they share, before a decision about them.
+    /// The requests' shared payload. Only loaded before the decision.
     payload: Option<Shown>,
-    /// The same for all of them, since they share a digest.
+    /// The inputs that the digest covers. They're the same for all requests, because the requests share a digest.
     bound: BoundInputs,
-    /// What came of the decision that was just taken.
+    /// The results of the decision that was just submitted.
     reviewed: Option<Reviewed>,
-    /// How the reader confirms an approval, if they have to.
+    /// The factors with which the user can confirm an approval, if step-up authentication is required.
     step_up: Option<Ways>,
     moment: Moment,
 }
@@ -83,7 +83,7 @@ pub fn BulkPage() -> impl IntoView {
     )
 }
 
-/// The payload of one of them as it is. What it would replace can differ between them.
+/// Loads a request's payload for display. It omits the diff, because the previous version can differ between requests.
 async fn payload_of(one: Option<&RequestView>) -> Result<Option<Shown>, Refused> {
     let Some(id) = one.map(|request| request.id) else { return Ok(None) };
     let (system, caller) = (system()?, caller().await?);
@@ -130,7 +130,7 @@ fn show(seen: Seen) -> AnyView {
         let (id, digest) = (requests[0].id, requests[0].payload.digest);
         view! { <BoundCard bound /> <PayloadCard shown=payload digest download=format!("/approvals/{id}/payload") /> }
     });
-    // What was said about those that were refused is not lost: it stands in the form again, or to be copied.
+    // If some reviews were refused, preserve the comment: prefill the form with it, or show it for copying.
     let said =
         reviewed.as_ref().filter(|reviewed| !reviewed.refused.is_empty()).map(|reviewed| reviewed.comment.clone());
     let said = said.filter(|said| !said.is_empty());
@@ -152,7 +152,7 @@ fn show(seen: Seen) -> AnyView {
     .into_any()
 }
 
-/// The decision about them, which stays in view like the one about a single request.
+/// Renders the decision form, which stays in view as it does on a single request's page.
 fn decision(ids: Vec<RequestId>, said: String, form: Filled, step_up: Option<Ways>) -> AnyView {
     let class = if is_rejecting(&form) { "decision decision-asked" } else { "decision" };
     view! {
@@ -164,7 +164,7 @@ fn decision(ids: Vec<RequestId>, said: String, form: Filled, step_up: Option<Way
     .into_any()
 }
 
-/// The requests that the reader can decide about.
+/// Lists the requests that the user can review.
 fn to_review(open: Vec<RequestView>, moment: Moment) -> AnyView {
     let title = t!(decision.review_requests, count = open.len());
     let items = open.into_iter().map(|request| {
@@ -178,7 +178,7 @@ fn to_review(open: Vec<RequestView>, moment: Moment) -> AnyView {
     view! { <Card flush=true title><ul class="rows">{items}</ul></Card> }.into_any()
 }
 
-/// Those that stay as they are, and why.
+/// Lists the requests that the user can't review, each with the reason.
 fn others(closed: Vec<RequestView>, moment: Moment) -> AnyView {
     let items = closed.into_iter().map(|request| {
         let why = request.can_approve.reason.clone().unwrap_or_default();
@@ -197,7 +197,7 @@ fn others(closed: Vec<RequestView>, moment: Moment) -> AnyView {
     .into_any()
 }
 
-/// Nothing that could be decided about.
+/// Renders an empty state with a link back to the inbox.
 fn back(title: &'static str, text: String) -> AnyView {
     view! {
         <EmptyState icon=Glyph::CheckCheck title text>

@@ -1,4 +1,4 @@
-//! One request: what is asked and why, what would change, what is missing, and the decision. The rest folds away.
+//! The request page: the reason, the changes, the missing approvals and the review form. Other sections are collapsed.
 
 use governance::event::EventKind;
 use governance::ids::{MemberId, RequestId};
@@ -54,8 +54,10 @@ struct RequestPageData {
     may_manage: bool,
     moment: Moment,
     payload: Option<Shown>,
+    /// The differences from the earlier request that this one follows, if any.
     since: Option<SinceShown>,
     beside: Beside,
+    /// The factors with which the user can confirm an approval, if step-up authentication is required.
     step_up: Option<Ways>,
 }
 
@@ -87,7 +89,7 @@ pub fn RequestPage() -> impl IntoView {
                 let shown = |payload| shared(large, of_payload, |reading| Shown::of(payload, reading));
                 let payload = detail.payload.as_ref().map(shown);
                 if large && detail.request.action != Action::BreakGlassInitiate {
-                    // The page needs no more of them while it is written.
+                    // Free the large payloads now, because rendering doesn't need them.
                     (detail.payload, detail.earlier) = (None, None);
                 }
                 (detail, payload, since)
@@ -148,19 +150,19 @@ fn show(data: RequestPageData) -> impl IntoView {
         changes_requested.map(|by| view! { <ChangesRequested request=request.clone() by me may_open moment /> });
     let upcoming = request.upcoming.clone();
     let waits = pending.then(|| Standing::of(&request)).flatten().filter(|standing| !standing.needs.is_empty());
-    // A review that is being written stays as it is, as long as it can be given.
+    // Live updates leave a half-written review alone, as long as the user can still submit it.
     let newer = request.superseded_by.as_ref().map_or_else(String::new, |newer| newer.number.to_string());
     let deciding = if request.can_approve.eligible { format!("review {newer}") } else { String::new() };
     let after = After { next: beside.next(request.id), list: in_address(beside.list.kept()) };
     let review = form::of::<ReviewRequest>();
     let unsaid = if request.can_approve.eligible { String::new() } else { typed(&review) };
-    // A refusal stands beside its form. Without one it stands above, where no news take it away.
+    // Show a review's error next to its form. Without a form, show it at the top, where live updates don't remove it.
     let can_decide = pending && request.can_approve.eligible;
-    // Where the reader decides, it stands beside the decision.
+    // If the user can review, the decision card shows the superseded notice instead.
     let superseded = request.superseded_by.clone().filter(|_| !can_decide);
     let (review, outside) = if can_decide { (review, Filled::default()) } else { (Filled::default(), review) };
     let decision = pending.then(|| view! { <DecisionCard request=request.clone() me form=review after step_up /> });
-    // Whoever started it in person reports in person. A token's claim is its pipeline's to report.
+    // A member who started the run in person also reports its result. If a token claimed it, the pipeline reports.
     let started = by(EventKind::RequestClaimed).filter(|event| event.actor.is_some() && event.token.is_none());
     let running = started.is_some() && (request.requester.id == me.0 || may_manage);
     let outcome = (!pending).then(
@@ -191,7 +193,7 @@ fn show(data: RequestPageData) -> impl IntoView {
     let comment = form::of::<CommentOnRequest>();
     let happened = timeline.len() as u64;
     let timeline_open = !pending || !unsaid.is_empty() || comment.refused.is_some();
-    // What folds takes its own along.
+    // Each collapsible section's closure needs its own copy.
     let (commented, detailed) = (request.clone(), request.clone());
     let back = beside.list.at(beside.list.after.as_deref());
     let pane = beside.view(request.id);
@@ -261,12 +263,11 @@ fn show(data: RequestPageData) -> impl IntoView {
     }
 }
 
-/// These fields as they stand in an address.
 fn in_address(fields: Vec<(String, String)>) -> String {
     form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish()
 }
 
-/// Why an act on the request was refused.
+/// Renders the error notice of a refused action on the request.
 fn refusal(form: Filled) -> Option<impl IntoView> {
     let refused = form.refused.filter(|refused| !refused.message.is_empty())?;
     let says: Vec<String> = refused.details.into_iter().chain(refused.errors.into_values()).collect();

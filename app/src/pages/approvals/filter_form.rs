@@ -1,4 +1,4 @@
-//! The form that narrows the inbox, and what narrows it.
+//! The inbox's filter form and its active filter chips.
 
 use std::collections::BTreeMap;
 
@@ -20,31 +20,31 @@ use crate::components::requests::visible::visible;
 use crate::kit::{ActiveFilter, Button, Checkbox, Choice, FilterFold, Glyph, SearchInput, Select};
 use crate::pages::filters::{label_of, of_service_account};
 
-/// What the filters offer.
+/// The options of the inbox's filter selects.
 pub struct Choices {
     pub projects: Vec<ProjectView>,
-    /// Slugs.
+    /// Cluster slugs.
     pub clusters: Vec<String>,
     pub policies: Vec<Choice>,
     pub members: Vec<MemberView>,
     pub service_accounts: Vec<Ref>,
 }
 
-/// One select of the form.
 struct Field {
     name: &'static str,
     label: &'static str,
+    /// The label of the empty option, such as "Any project".
     blank: &'static str,
     choices: Vec<Choice>,
 }
 
 impl Choices {
-    /// The selects that the tab has, with the value that is given among their choices, also where it is none of
-    /// them: an id, an address, something that is gone.
+    /// Returns the selects of the current tab. An unknown filter value, such as an ID, an email address or a deleted
+    /// item, is added as an extra option.
     fn fields(self, wanted: &Wanted) -> Vec<Field> {
         let plain = |name: String| Choice::new(name.clone(), name);
         let environments = self.projects.iter().flat_map(|project| &project.environments);
-        // Once each, however it is spelled in different projects.
+        // List each environment name once, even if projects spell it differently.
         let environments: BTreeMap<String, String> =
             environments.map(|one| (names::key(&one.name), one.name.to_lowercase())).collect();
         let member = |member: MemberView| {
@@ -96,7 +96,7 @@ fn state(state: StateName) -> Choice {
     Choice::new(state.word(), state_mark(state).2)
 }
 
-/// The words of an order, and of the ways to the start and further into a list that has it.
+/// Returns three labels for a sort order: its name, the link to the first page and the link to the next page.
 pub fn order_words(order: Order) -> (&'static str, &'static str, &'static str) {
     match order {
         Order::Newest => (t!(inbox.newest_first), t!(inbox.page_newest), t!(inbox.page_older)),
@@ -105,7 +105,8 @@ pub fn order_words(order: Order) -> (&'static str, &'static str, &'static str) {
     }
 }
 
-/// Search, order and filters (folded where the screen is narrow); and what narrows the list now.
+/// Returns the form and the active filters. The form has the search, the sort order and the filters, which collapse on
+/// narrow screens.
 pub fn filter_form(wanted: &Wanted, choices: Choices) -> (AnyView, Vec<ActiveFilter>) {
     let fields = choices.fields(wanted);
     let filters = active(wanted, &fields);
@@ -118,7 +119,7 @@ pub fn filter_form(wanted: &Wanted, choices: Choices) -> (AnyView, Vec<ActiveFil
         .view
         .may_be_stale()
         .then(|| view! { <Checkbox name=field::STALE label=t!(inbox.stale_only) checked=wanted.stale /> });
-    // An address doesn't name the usual order.
+    // The default order is omitted from the URL, so it's the blank option.
     let usual = order_words(Order::default()).0;
     let orders = Order::ALL.into_iter().filter(|order| *order != Order::default());
     let orders = orders.map(|order| Choice::new(order.word(), order_words(order).0)).collect();
@@ -139,7 +140,6 @@ pub fn filter_form(wanted: &Wanted, choices: Choices) -> (AnyView, Vec<ActiveFil
     (form.into_any(), filters)
 }
 
-/// What narrows the list.
 fn active(wanted: &Wanted, fields: &[Field]) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, &str)| {
         let field = fields.iter().find(|field| field.name == name);

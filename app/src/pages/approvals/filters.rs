@@ -1,4 +1,4 @@
-//! What narrows the inbox: the part of the address after the question mark.
+//! Parses and builds the inbox's query string.
 
 use governance::StateName;
 use governance::action::ActionType;
@@ -12,29 +12,29 @@ use crate::pages::link::link;
 /// A tab of the inbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum View {
-    /// Pending, and it needs the reader's approval.
+    /// Pending requests that need the user's approval.
     #[default]
     Waiting,
-    /// Everything else that is pending.
+    /// All other pending requests.
     Others,
-    /// Everything that is pending. It has no tab of its own, but links to it stay valid.
+    /// All pending requests. This tab is only shown if a link leads to it.
     Pending,
-    /// What the reader asked for.
+    /// The user's own requests.
     Mine,
-    /// Everything that is no longer pending.
+    /// Requests that are no longer pending.
     Decided,
 }
 
 impl View {
-    /// All of them, in order.
+    /// All tabs, in display order.
     pub const ALL: [Self; 5] = [Self::Waiting, Self::Others, Self::Pending, Self::Mine, Self::Decided];
 
-    /// Whether it has a tab where `current` is shown.
+    /// Returns whether this tab is shown while `current` is selected.
     pub fn has_tab(self, current: Self) -> bool {
         self != Self::Pending || current == Self::Pending
     }
 
-    /// The word in the address; the first tab has none.
+    /// Returns the value of the `view` query parameter, or `None` for the default tab.
     pub fn key(self) -> Option<&'static str> {
         match self {
             Self::Waiting => None,
@@ -45,7 +45,6 @@ impl View {
         }
     }
 
-    /// What it is called.
     pub fn title(self) -> &'static str {
         match self {
             Self::Waiting => t!(inbox.tab_waiting),
@@ -56,22 +55,20 @@ impl View {
         }
     }
 
-    /// Whether its requests may be of anybody.
     pub fn of_anybody(self) -> bool {
         self != Self::Mine
     }
 
-    /// Whether something in it may be stale.
     pub fn may_be_stale(self) -> bool {
         self != Self::Decided
     }
 
-    /// Whether all of its requests are pending.
+    /// Returns whether the tab only has pending requests.
     pub fn is_pending(self) -> bool {
         matches!(self, Self::Waiting | Self::Others | Self::Pending)
     }
 
-    /// The states that its filter offers.
+    /// Returns the options of the tab's status filter.
     pub fn states(self) -> Vec<StateName> {
         let all = StateName::ALL.into_iter();
         match self {
@@ -82,7 +79,7 @@ impl View {
     }
 }
 
-/// What the address asks for. What means nothing, or nothing in this tab, counts as absent.
+/// The inbox's tab, filters, sort order and cursor. Invalid values, and filters that the tab doesn't have, are ignored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
     pub view: View,
@@ -97,10 +94,11 @@ pub struct Wanted {
     pub age: Option<Age>,
     pub text: Option<String>,
     pub order: Order,
+    /// The pagination cursor.
     pub after: Option<String>,
 }
 
-/// The fields of a filter as the address names them.
+/// The names of the filters' query parameters.
 pub mod field {
     pub const KIND: &str = "type";
     pub const PROJECT: &str = "project";
@@ -115,7 +113,7 @@ pub mod field {
 }
 
 impl Wanted {
-    /// Reads the address of the page.
+    /// Parses the current page's query string.
     pub fn read() -> Self {
         let view = page::query("view");
         let wanted = Self {
@@ -136,7 +134,7 @@ impl Wanted {
         wanted.fit()
     }
 
-    /// Without what its tab does not offer.
+    /// Drops the filters that the tab doesn't have.
     fn fit(self) -> Self {
         Self {
             requester: self.requester.filter(|_| self.view.of_anybody()),
@@ -147,7 +145,7 @@ impl Wanted {
         }
     }
 
-    /// The filter of the service.
+    /// Converts the query to the service's filter.
     pub fn filter(&self) -> Filter {
         let status = match self.view {
             View::Waiting | View::Others | View::Pending => Some(Status::Pending),
@@ -177,7 +175,7 @@ impl Wanted {
         }
     }
 
-    /// What narrows the list, as field and value, in the order of the form.
+    /// Returns the active filters as parameter names and values, in form order.
     pub fn given(&self) -> Vec<(&'static str, &str)> {
         let fields = [
             (field::TEXT, self.text.as_deref()),
@@ -194,7 +192,7 @@ impl Wanted {
         fields.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }
 
-    /// The value of a field; empty where it does not narrow.
+    /// Returns a filter's value, or an empty string if it isn't set.
     pub fn value(&self, name: &str) -> String {
         self.given()
             .into_iter()
@@ -203,37 +201,36 @@ impl Wanted {
             .unwrap_or_default()
     }
 
-    /// Whether anything but the tab restricts.
     pub fn narrowed(&self) -> bool {
         !self.given().is_empty()
     }
 
-    /// The address of the same with another cursor.
+    /// Returns this list's URL with the given cursor.
     pub fn at(&self, after: Option<&str>) -> String {
         self.address(|_| true, after)
     }
 
-    /// The address of the same without one of the fields, from its start.
+    /// Returns the first page's URL with one filter removed.
     pub fn without(&self, name: &str) -> String {
         self.address(|field| field != name, None)
     }
 
-    /// The address of the same tab and order without any filter.
+    /// Returns the URL with the same tab and sort order, but no filters.
     pub fn whole(&self) -> String {
         self.address(|_| false, None)
     }
 
-    /// The address of a tab, with the filters that it shares with this one.
+    /// Returns another tab's URL, keeping the filters that it supports.
     pub fn tab(&self, view: View) -> String {
         Self { view, ..self.clone() }.fit().at(None)
     }
 
-    /// The address of a request beside this list.
+    /// Returns a request's URL, with this list as its sidebar.
     pub fn request(&self, id: RequestId) -> String {
         link(&format!("/approvals/{id}"), &self.query(|_| true, self.after.as_deref()))
     }
 
-    /// What the address of a request says of the list beside it, as field and value.
+    /// Returns the query parameters that a request's URL needs to keep this list as its sidebar.
     pub fn kept(&self) -> Vec<(String, String)> {
         let query = self.query(|_| true, self.after.as_deref()).into_iter();
         query.filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))).collect()

@@ -1,4 +1,4 @@
-//! Every request that waits, was asked for, or was decided.
+//! The inbox, which lists pending, own and decided requests.
 
 use governance::Permission;
 use governance::ids::MemberId;
@@ -33,10 +33,10 @@ struct Inbox {
     moment: Moment,
 }
 
-/// The id of the list whose rows are gone through and chosen.
+/// The element ID of the list, for keyboard navigation and row selection.
 const LIST: &str = "inbox";
 
-/// The id of the list for `public/live.js`, which changes its lines in place.
+/// The element ID of the list's container. `public/live.js` uses it to update the rows in place.
 const LIVE: &str = "inbox-list";
 
 /// `/approvals`
@@ -97,7 +97,7 @@ fn inbox(data: Inbox) -> impl IntoView {
     let start = wanted.after.as_ref().map(|_| wanted.at(None));
     let further = found.next.as_deref().map(|next| wanted.at(Some(next)));
     let (_, to_start, to_further) = order_words(wanted.order);
-    // The same for every content of the list, since lines come while it is read.
+    // Row selection depends on the tab and not on the current rows, because live updates can add rows.
     let choose = matches!(wanted.view, View::Waiting | View::Others | View::Pending);
     let list = if found.items.is_empty() {
         nothing(&wanted, &reader)

@@ -1,4 +1,4 @@
-//! The inbox, one request, and several that are reviewed together.
+//! The inbox, the request page and the bulk review page.
 
 mod beside;
 mod bulk;

@@ -1,4 +1,4 @@
-//! What the inbox says when there is nothing in it: why, and the next step.
+//! The inbox's empty states.
 
 use leptos::prelude::*;
 use service::requests::Counts;
@@ -7,15 +7,15 @@ use words::view;
 use super::filters::{View, Wanted};
 use crate::kit::{EmptyState, Glyph, LinkButton};
 
-/// What an empty list depends on.
+/// The user's counts and permissions, which decide the empty state to show.
 pub struct Reader {
     pub counts: Counts,
     pub may_open: bool,
-    /// There is nothing yet that anything could be asked for, and the reader can change that.
+    /// Whether the organization has no projects or clusters yet, and the user can add them.
     pub beginning: bool,
 }
 
-/// Why there is nothing, and the next step.
+/// Explains why the list is empty and offers a next step.
 pub fn nothing(wanted: &Wanted, reader: &Reader) -> AnyView {
     if wanted.after.is_some() {
         let start = wanted.at(None);
@@ -44,6 +44,7 @@ pub fn nothing(wanted: &Wanted, reader: &Reader) -> AnyView {
     view! { <EmptyState icon title text>{steps}</EmptyState> }.into_any()
 }
 
+/// The icon, title, text and links (URL and label) of an empty state.
 type Said = (Glyph, &'static str, String, Vec<(String, &'static str)>);
 
 fn said(wanted: &Wanted, reader: &Reader) -> Said {

@@ -1,4 +1,4 @@
-//! Events under the days on which they happened.
+//! Groups audit events by day and by break-glass session.
 
 use governance::event::EventKind;
 use governance::wire::events::{EventView, SessionRef};
@@ -12,8 +12,10 @@ use crate::kit::Timeline;
 use crate::moment::Moment;
 use crate::pages::days::by_day;
 
-/// Events, the newest first, day by day. Those of one break-glass session stand together under its band, at the
-/// place of the newest of them on that day; where others happened in between, a line says so and leads to them.
+/// Lists events by day, newest first.
+///
+/// A break-glass session's events are grouped in one band, at the position of its newest event on that day. If other
+/// events happened in between, a line links to them.
 #[component]
 pub fn EventDays(events: Vec<EventView>, moment: Moment) -> impl IntoView {
     by_day(
@@ -27,8 +29,8 @@ pub fn EventDays(events: Vec<EventView>, moment: Moment) -> impl IntoView {
     )
 }
 
-/// The places on a day of what stands together there: the events of one session, or those without one that follow
-/// each other.
+/// Splits a day's events into groups of indices. A group is either all events of one session, or a run of consecutive
+/// events without a session.
 fn parts(events: &[EventView]) -> Vec<Vec<usize>> {
     let mut parts: Vec<Vec<usize>> = Vec::new();
     let session = |at: usize| events.get(at).and_then(of);
@@ -67,12 +69,12 @@ fn show(events: &[EventView], part: &[usize], moment: Moment) -> AnyView {
         <span class="hazard-story">{story(&shown, moment)}</span>
     };
     let id = format!("session-{}", newest.sequence);
-    // What comes of a session afterwards is told more quietly than what it bypasses.
+    // Events after the session's end get a quieter style than its bypasses.
     let class = if shown.iter().any(|event| alarms(event)) { "" } else { "hazard-after" };
     view! { <HazardBand id says=says.into_any() class>{timeline}</HazardBand> }.into_any()
 }
 
-/// That others happened between two events of a session, and the way to the newest of them.
+/// Renders a line that counts the other events between two events of a session, and links to the newest.
 fn between(others: &[EventView]) -> Option<AnyView> {
     let first = others.first()?;
     let says = t!(audit.events_between, count = others.len());
@@ -80,7 +82,7 @@ fn between(others: &[EventView]) -> Option<AnyView> {
     Some(view! { <li class="event-between"><a href=href>{says}</a></li> }.into_any())
 }
 
-/// Whether it is of the time in which the session bypasses, or says that its review or a follow-up is overdue.
+/// Returns whether the event happened while the session was active, or reports an overdue review or follow-up.
 fn alarms(event: &EventView) -> bool {
     use EventKind as K;
     !matches!(
@@ -91,7 +93,7 @@ fn alarms(event: &EventView) -> bool {
     )
 }
 
-/// What happened in a session on a day, in a line: "started, 2 skipped approvals, ended early, 09:12 to 09:40".
+/// Summarizes a session's events on one day, such as "started, 2 skipped approvals, ended early, 09:12 to 09:40".
 fn story(events: &[&EventView], moment: Moment) -> String {
     use EventKind as K;
     let mut told: Vec<String> = Vec::new();

@@ -1,4 +1,4 @@
-//! What the audit can be narrowed by, what narrows it now, and what is shown as a file.
+//! The audit log's filter form, active filter chips and export menu.
 
 use governance::event::EventKind;
 use governance::wire::audit::VerificationView;
@@ -13,7 +13,8 @@ use crate::kit::{ActiveFilter, Checkbox, Filters, Glyph, Icon, Menu, MenuItem, S
 use crate::moment::Moment;
 use crate::pages::filters::{Choices, DayFields, day_in_words, label_of};
 
-/// The form. What it cannot show (a request, a session) is kept, and can be taken away beside the other filters.
+/// Renders the filter form. The request and session filters have no control, so they're kept in hidden fields and
+/// removed through their chips.
 pub fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
     let given = wanted.given();
     let kept = given.iter().filter(|(name, _)| [field::REQUEST, field::SESSION].contains(name));
@@ -39,7 +40,7 @@ pub fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
     .into_any()
 }
 
-/// What narrows the log, each to be taken away.
+/// Returns a removable chip for each active filter.
 pub fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, String)| {
         let label = match name {
@@ -61,8 +62,8 @@ pub fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
     wanted.given().into_iter().map(filter).collect()
 }
 
-/// The ways to take what is shown away as a file: what will stand in it, and what it is good for. Beside them is the key that
-/// verifies what is signed.
+/// Renders the export menu. It says what the export contains and what each format is for, and links to the public key
+/// that verifies signed exports.
 pub fn exports(wanted: &Wanted, known: &VerificationView, moment: Moment) -> AnyView {
     let count = known.count;
     let narrowing = wanted.narrowing();

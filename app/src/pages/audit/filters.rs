@@ -1,4 +1,4 @@
-//! What narrows the audit: the part of the address after the question mark.
+//! Parses and builds the audit log's query string.
 
 use governance::event::EventKind;
 use governance::ids::BreakGlassSessionId;
@@ -11,29 +11,30 @@ use crate::page;
 use crate::pages::filters::{DayRange, FROM, Resource, UNTIL, instant, parsed, read_value};
 use crate::pages::link::link;
 
-/// What the address asks for. What means nothing does not narrow, and is told.
+/// The audit log's filters and cursor. Invalid values are ignored and reported in `warnings`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
-    /// A member, by id.
+    /// A member's ID.
     pub actor: Option<String>,
-    /// Any of these kinds, or of those in these areas.
+    /// An event matches if it has one of these kinds or belongs to one of `areas`.
     pub kinds: Vec<EventKind>,
     pub areas: Vec<&'static Area>,
-    /// Where it happened.
+    /// The project, environment or cluster that an event concerns.
     pub resource: Option<Resource>,
-    /// A request, by number or id.
+    /// A request's number or ID.
     pub request: Option<String>,
-    /// A break-glass session.
     pub session: Option<BreakGlassSessionId>,
     pub days: DayRange,
+    /// Whether to list only important events.
     pub prominent: bool,
     pub text: Option<String>,
+    /// The pagination cursor.
     pub after: Option<String>,
-    /// What means nothing, a sentence each.
+    /// One sentence for each invalid value.
     pub strange: Vec<String>,
 }
 
-/// The fields of a filter as the address names them.
+/// The names of the filters' query parameters.
 pub mod field {
     pub const ACTOR: &str = "actor";
     pub const KIND: &str = "kind";
@@ -45,7 +46,7 @@ pub mod field {
 }
 
 impl Wanted {
-    /// Reads the address of the page.
+    /// Parses the current page's query string.
     pub fn read() -> Self {
         let mut strange = Vec::new();
         let (mut kinds, mut areas) = (Vec::new(), Vec::new());
@@ -57,7 +58,7 @@ impl Wanted {
                 _ => {}
             }
         }
-        // What a whole area holds need not be named.
+        // Drop kinds that a selected area already covers.
         kinds.retain(|kind| !areas.iter().any(|area| area.holds(*kind)));
         let resource = read_value(field::RESOURCE, &mut strange, Resource::read, t!(filters.not_a_resource));
         let session = read_value(field::SESSION, &mut strange, parsed, t!(filters.not_a_session_id));
@@ -77,7 +78,7 @@ impl Wanted {
         }
     }
 
-    /// The filter of the service.
+    /// Converts the query to the service's filter.
     pub fn filter(&self, zone: Tz) -> Filter {
         let [project, environment, cluster] = Resource::places(self.resource.as_ref());
         let [from, until] = self.days.instants(zone);
@@ -96,7 +97,7 @@ impl Wanted {
         }
     }
 
-    /// What narrows the log, as field and value, in the order of the form.
+    /// Returns the active filters as parameter names and values, in form order.
     pub fn given(&self) -> Vec<(&'static str, String)> {
         let mut given = vec![(field::TEXT, self.text.clone()), (field::ACTOR, self.actor.clone())];
         let kinds = self.areas.iter().map(|area| area.word).chain(self.kinds.iter().map(|kind| kind.key()));
@@ -111,12 +112,12 @@ impl Wanted {
         given.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }
 
-    /// The value of a field; empty where it does not narrow.
+    /// Returns a filter's value, or an empty string if it isn't set.
     pub fn value(&self, name: &str) -> String {
         self.given().into_iter().find(|(field, _)| *field == name).map(|(_, value)| value).unwrap_or_default()
     }
 
-    /// What narrows, in words: each part once, in the order of the form.
+    /// Returns the label of each active filter once, in form order.
     pub fn narrowing(&self) -> Vec<&'static str> {
         let mut names: Vec<&str> = self.given().into_iter().map(|(name, _)| name).collect();
         names.dedup();
@@ -135,17 +136,17 @@ impl Wanted {
         names.into_iter().map(words).collect()
     }
 
-    /// The address of the same with another cursor.
+    /// Returns this list's URL with the given cursor.
     pub fn at(&self, after: Option<&str>) -> String {
         self.address(|_, _| true, after)
     }
 
-    /// The address of the same without one value of a field, from its start.
+    /// Returns the first page's URL with one value of a filter removed.
     pub fn without(&self, name: &str, value: &str) -> String {
         self.address(|field, other| field != name || other != value, None)
     }
 
-    /// The address of the same on other days, from its start.
+    /// Returns the first page's URL with another date range.
     pub fn within(&self, days: DayRange) -> String {
         Self { days, ..self.clone() }.at(None)
     }
@@ -157,7 +158,7 @@ impl Wanted {
         link("/audit", &query)
     }
 
-    /// The address of the same as a file.
+    /// Returns the REST URL that exports the events matching this query.
     pub fn export(&self, format: Format, zone: Tz) -> String {
         let filter = self.filter(zone);
         let kinds = filter.kinds.iter().map(|kind| kind.key()).collect::<Vec<_>>().join(",");
@@ -165,7 +166,7 @@ impl Wanted {
             "/api/v1/audit-events/export",
             &[
                 ("format", Some(format.word())),
-                // Without it, Excel takes UTF-8 for something else.
+                // Without a byte order mark, Excel doesn't detect UTF-8.
                 ("bom", (format == Format::Csv).then_some("true")),
                 (field::ACTOR, filter.actor.as_deref()),
                 (field::KIND, Some(kinds.as_str())),

@@ -1,4 +1,4 @@
-//! Choosing kinds of events: in groups, each as a whole or one by one, with a field to search in.
+//! The audit log's searchable picker of event kinds, grouped by area.
 
 use governance::event::EventKind;
 use leptos::prelude::*;
@@ -6,18 +6,18 @@ use words::view;
 
 use crate::kit::{Button, Count, Glyph, Icon, Menu, Script};
 
-/// Kinds of events that belong together.
+/// A group of related event kinds.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Area {
-    /// The word for all of them, as it stands in an address. The key of a single kind has a dot.
+    /// The area's value in the URL. Unlike the key of an event kind, it has no dot.
     pub word: &'static str,
     pub title: &'static str,
-    /// What the keys of its kinds begin with.
+    /// The parts before the dot in the keys of the area's event kinds.
     keys: &'static [&'static str],
 }
 
 impl Area {
-    /// All of them, in the order in which they are offered. What auditors ask for most comes first.
+    /// All areas, with those that auditors use most first.
     pub const ALL: &'static [Self] = &[
         Self { word: "break-glass", title: t!(audit.area_break_glass), keys: &["break_glass"] },
         Self { word: "requests", title: t!(audit.area_requests), keys: &["request"] },
@@ -32,29 +32,27 @@ impl Area {
         Self { word: "organization", title: t!(audit.area_organization), keys: &["organization", "audit"] },
     ];
 
-    /// The one with this word.
     pub fn named(word: &str) -> Option<&'static Self> {
         Self::ALL.iter().find(|area| area.word == word)
     }
 
-    /// Whether a kind belongs to it.
     pub fn holds(&self, kind: EventKind) -> bool {
         kind.key().split('.').next().is_some_and(|start| self.keys.contains(&start))
     }
 
-    /// Its kinds, in the order in which filters offer them.
+    /// Returns the area's event kinds, in filter order.
     pub fn kinds(&self) -> impl Iterator<Item = EventKind> + '_ {
         EventKind::ALL.iter().copied().filter(move |kind| self.holds(*kind))
     }
 
-    /// "Break-glass: all events".
+    /// Returns the filter label for the whole area, such as "Break-glass: all events".
     pub fn all(&self) -> String {
         t!(audit.active_area, area = self.title)
     }
 }
 
-/// The button that says how much is chosen, and the list below it. The form sends the field `name` once for each
-/// area or kind in `chosen`, and for what is ticked. Without its script only the search is missing.
+/// A dropdown of checkboxes for areas and event kinds, with a count of the selected ones. The form submits the field
+/// `name` once per checked box. Only the search needs JavaScript.
 #[component]
 pub fn KindPicker(name: &'static str, chosen: Vec<String>) -> impl IntoView {
     let count = chosen.len() as u64;

@@ -1,4 +1,4 @@
-//! Everything that happened, in order.
+//! The audit log page, with its filters, exports and verification status.
 
 use governance::wire::Page;
 use governance::wire::audit::VerificationView;
@@ -19,7 +19,7 @@ use crate::pages::filters::{Choices, Period, period_tabs, strange};
 use crate::session::{caller, system};
 use crate::{Refused, page};
 
-/// What is offered above the log.
+/// The date range shortcuts above the log.
 const PERIODS: [Period; 4] = [Period::Today, Period::LastWeek, Period::LastMonth, Period::LastQuarter];
 
 struct Log {
@@ -30,7 +30,7 @@ struct Log {
     moment: Moment,
 }
 
-/// `/audit`; 403 without `audit.read`.
+/// `/audit`. Responds with 403 without the `audit.read` permission.
 #[component]
 pub fn AuditPage() -> impl IntoView {
     page::inside(

@@ -1,4 +1,4 @@
-//! What happened in the organization.
+//! The audit log page.
 
 mod days;
 mod filter_form;

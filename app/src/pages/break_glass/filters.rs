@@ -1,5 +1,6 @@
-//! What narrows the list of sessions: the part of the address after the question mark. Days and resources are written as for
-//! the audit log, everything else as for REST.
+//! Parses and builds the query string of the break-glass session list.
+//!
+//! Dates and resources have the same format as in the audit log. All other parameters match the REST API.
 
 use governance::zone::Tz;
 use service::break_glass::{Filter, SessionFilter};
@@ -8,22 +9,23 @@ use crate::page;
 use crate::pages::filters::{DayRange, FROM, Resource, UNTIL, instant, parsed, read_value};
 use crate::pages::link::link;
 
-/// What the address asks for. What means nothing does not narrow, and is told.
+/// The session list's filters and cursor. Invalid values are ignored and reported in `warnings`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
     pub sessions: SessionFilter,
-    /// A member, by id.
+    /// A member's ID.
     pub holder: Option<String>,
-    /// What the session covered.
+    /// A resource that the session covered.
     pub resource: Option<Resource>,
     pub days: DayRange,
     pub text: Option<String>,
+    /// The pagination cursor.
     pub after: Option<String>,
-    /// What means nothing, a sentence each.
+    /// One sentence for each invalid value.
     pub strange: Vec<String>,
 }
 
-/// The fields of a filter as the address names them.
+/// The names of the filters' query parameters.
 pub mod field {
     pub const SESSIONS: &str = "status";
     pub const HOLDER: &str = "holder";
@@ -32,7 +34,7 @@ pub mod field {
 }
 
 impl Wanted {
-    /// Reads the address of the page.
+    /// Parses the current page's query string.
     pub fn read() -> Self {
         let mut strange = Vec::new();
         let sessions = read_value(field::SESSIONS, &mut strange, parsed, t!(filters.not_a_session_state));
@@ -49,7 +51,7 @@ impl Wanted {
         }
     }
 
-    /// The filter of the service.
+    /// Converts the query to the service's filter.
     pub fn filter(&self, zone: Tz) -> Filter {
         let [project, environment, cluster] = Resource::places(self.resource.as_ref());
         let [from, until] = self.days.instants(zone);
@@ -65,7 +67,7 @@ impl Wanted {
         }
     }
 
-    /// What narrows the list, as field and value, in the order of the form.
+    /// Returns the active filters as parameter names and values, in form order.
     pub fn given(&self) -> Vec<(&'static str, String)> {
         let given = [
             (field::TEXT, self.text.clone()),
@@ -76,22 +78,22 @@ impl Wanted {
         given.into_iter().chain(self.days.given()).filter_map(|(name, value)| Some((name, value?))).collect()
     }
 
-    /// The value of a field; empty where it does not narrow.
+    /// Returns a filter's value, or an empty string if it isn't set.
     pub fn value(&self, name: &str) -> String {
         self.given().into_iter().find(|(field, _)| *field == name).map(|(_, value)| value).unwrap_or_default()
     }
 
-    /// The address of the same with another cursor.
+    /// Returns this list's URL with the given cursor.
     pub fn at(&self, after: Option<&str>) -> String {
         self.address(|_| true, after)
     }
 
-    /// The address of the same without one of the fields, from its start.
+    /// Returns the first page's URL with one filter removed.
     pub fn without(&self, name: &str) -> String {
         self.address(|field| field != name, None)
     }
 
-    /// The address of the same on other days, from its start.
+    /// Returns the first page's URL with another date range.
     pub fn within(&self, days: DayRange) -> String {
         Self { days, ..self.clone() }.at(None)
     }
@@ -102,13 +104,13 @@ impl Wanted {
         link("/break-glass", &kept.chain([("after", after)]).collect::<Vec<_>>())
     }
 
-    /// The address of the same as a table.
+    /// Returns the REST URL that exports the matching sessions as CSV.
     pub fn export(&self, zone: Tz) -> String {
         let filter = self.filter(zone);
         link(
             "/api/v1/break-glass-sessions/export",
             &[
-                // Without it, Excel takes UTF-8 for something else.
+                // Without a byte order mark, Excel doesn't detect UTF-8.
                 ("bom", Some("true")),
                 (field::SESSIONS, Some(filter.sessions.word())),
                 (field::HOLDER, filter.holder.as_deref()),

@@ -1,4 +1,4 @@
-//! `/break-glass`: who skipped approvals, and what is owed for it.
+//! The list of break-glass sessions and their review status.
 
 use governance::Permission;
 use governance::ids::MemberId;
@@ -24,15 +24,15 @@ use crate::pages::filters::{Choices, DayFields, FROM, Period, UNTIL, day_in_word
 use crate::session::{system, viewer};
 use crate::{Refused, page};
 
-/// What is offered above the list.
+/// The date range shortcuts above the list.
 const PERIODS: [Period; 4] = [Period::ThisWeek, Period::LastWeek, Period::LastMonth, Period::LastQuarter];
 
 struct Sessions {
     wanted: Wanted,
     found: Page<SessionView>,
-    /// How many need a review.
+    /// The number of sessions that need a review.
     owing: u64,
-    /// The requests for sessions that wait for approval.
+    /// Requests to start a session that are waiting for approval.
     waiting: Vec<RequestView>,
     choices: Choices,
     me: MemberId,
@@ -110,7 +110,7 @@ fn show(data: Sessions) -> impl IntoView {
     }
 }
 
-/// That sessions need a review, with the way to them.
+/// Says how many sessions need a review, and links to them.
 fn to_review(owing: u64) -> Option<AnyView> {
     let says = match owing {
         0 => return None,
@@ -120,7 +120,7 @@ fn to_review(owing: u64) -> Option<AnyView> {
     Some(view! { <p>{says} <a class="link" href=href>{t!(break_glass.show_need_review)}</a></p> }.into_any())
 }
 
-/// What stands in place of the table.
+/// Renders the empty state that replaces the table.
 fn nothing(wanted: &Wanted, further: Option<String>) -> AnyView {
     let given = wanted.given();
     let in_time = !given.is_empty() && given.iter().all(|(name, _)| [FROM, UNTIL].contains(name));
@@ -159,7 +159,7 @@ fn nothing(wanted: &Wanted, further: Option<String>) -> AnyView {
     }
 }
 
-/// What the reviews can be narrowed to.
+/// The options of the status filter, with their labels.
 const REVIEWS: [(SessionFilter, &str); 7] = [
     (SessionFilter::Active, t!(break_glass.filter_active)),
     (SessionFilter::Over, t!(break_glass.filter_ended)),
@@ -188,7 +188,7 @@ fn filter_form(wanted: &Wanted, choices: &Choices) -> AnyView {
     .into_any()
 }
 
-/// What narrows the list, each to be taken away.
+/// Returns a removable chip for each active filter.
 fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
     let filter = |(name, value): (&'static str, String)| {
         let label = match name {
@@ -206,7 +206,7 @@ fn active_filters(wanted: &Wanted, choices: &Choices) -> Vec<ActiveFilter> {
     wanted.given().into_iter().map(filter).collect()
 }
 
-/// The requests for sessions that wait for approval, unless there are none.
+/// Lists the requests to start a session that are waiting for approval. Renders nothing if there are none.
 #[component]
 fn Waiting(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
     if requests.is_empty() {

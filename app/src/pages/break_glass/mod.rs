@@ -1,4 +1,4 @@
-//! Break-glass: who skips approvals now, who did, and what is owed for it.
+//! Pages for starting, listing and reviewing break-glass sessions.
 
 mod filters;
 mod list;

@@ -1,4 +1,4 @@
-//! `/break-glass/{id}`: the whole story of a session.
+//! The page of a break-glass session: its details, bypassed requests, timeline and review.
 
 use governance::StateName;
 use governance::event::{EventKind, Happening};
@@ -32,14 +32,15 @@ use crate::server_functions::break_glass::{FinishFollowUp, RevokeSession};
 use crate::session::{caller, system, viewer};
 use crate::{Refused, page};
 
-/// The id of the dialog that ends the session.
+/// The ID of the dialog that confirms ending the session.
 const REVOKE: &str = "revoke";
 
 struct SessionPageData {
+    /// The session with its timeline and notified members.
     story: Story,
     bypassed: Vec<RequestView>,
     me: MemberId,
-    /// Whether the reader wants to end it, and is asked whether that is meant.
+    /// Whether to show the confirmation for ending the session on the page itself (`?end`).
     ending: bool,
     moment: Moment,
 }
@@ -100,7 +101,7 @@ fn show(data: SessionPageData) -> impl IntoView {
     let kept = if session.can_review { "review" } else { "" };
     let review =
         view! { <div id="session-review" data-live=kept><Review session=session.clone() owners moment /></div> };
-    // Whoever has to write it needs room.
+    // The review form needs room, so it goes in the main column.
     let (wide, beside) = if session.can_review { (Some(review), None) } else { (None, Some(review)) };
     view! {
         <Title text=title.clone() />
@@ -133,7 +134,7 @@ fn show(data: SessionPageData) -> impl IntoView {
     }
 }
 
-/// The events, with each request only at the first of its events that follow each other.
+/// Removes the request reference from an event if the previous event has the same one.
 fn named_once(mut timeline: Vec<EventView>) -> Vec<EventView> {
     let mut last = None;
     for event in &mut timeline {
@@ -146,7 +147,7 @@ fn named_once(mut timeline: Vec<EventView>) -> Vec<EventView> {
     timeline
 }
 
-/// The end of a session that is over although nobody has written that down yet.
+/// Returns a timeline item for the end of a session that has expired, if no event records that yet.
 fn unwritten_end(session: &SessionView, timeline: &[EventView], moment: Moment) -> Option<AnyView> {
     let ended_at = session.ended_at?;
     let ends = |kind| matches!(kind, EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired);
@@ -283,7 +284,8 @@ fn RevokeDialog(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoVie
     }
 }
 
-/// The same question on the page itself: whoever ends a session elsewhere is led here where approvals lapse.
+/// The confirmation of [`RevokeDialog`] as a card on the page. Users who end a session from another page are sent here
+/// if that would make approvals expire.
 #[component]
 fn RevokeCard(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoView {
     let href = format!("/break-glass/{}", session.id);
@@ -294,7 +296,7 @@ fn RevokeCard(session: SessionView, lapsing: Vec<RequestView>) -> impl IntoView 
     }
 }
 
-/// Why an act on the session was refused.
+/// Renders the error notice of a refused action on the session.
 fn refusal(form: Filled) -> Option<impl IntoView> {
     let refused = form.refused?;
     Some(view! { <Notice tone=Tone::Danger live=true title=refused.message /> })

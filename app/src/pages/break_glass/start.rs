@@ -1,4 +1,4 @@
-//! `/break-glass/start`: starting a session, in a few deliberate steps.
+//! The form that starts a break-glass session.
 
 use chrono::TimeDelta;
 use governance::Action;
@@ -29,18 +29,18 @@ use crate::server_functions::break_glass::StartSession;
 use crate::session::{Ways, step_up, system, viewer};
 use crate::{Refused, page};
 
-/// The lengths that are offered beside the shortest and the longest, in minutes.
+/// The durations offered in addition to the configured minimum and maximum.
 const LENGTHS: [i64; 9] = [15, 30, 60, 120, 180, 240, 480, 720, 1440];
 
 struct StartPageData {
     readiness: Readiness,
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
-    /// The reader's requests for a session that wait for approval.
+    /// The user's requests to start a session that are waiting for approval.
     waiting: Vec<RequestView>,
-    /// The reader's own session, while one is active.
+    /// The user's active session, if any.
     active: Option<BreakGlassSessionId>,
-    /// How the reader confirms the start, if they have to.
+    /// The factors with which the user can confirm the start, if step-up authentication is required.
     step_up: Option<Ways>,
     moment: Moment,
 }
@@ -100,15 +100,15 @@ fn show(data: StartPageData) -> impl IntoView {
 #[component]
 fn StartForm(
     limits: LimitsBody,
-    /// The reader's tokens that a session can name.
+    /// The user's API tokens that the session can include.
     tokens: Vec<Ref>,
-    /// The policies that gate starting a session, by name.
+    /// The names of the policies that require approval to start a session.
     policies: Vec<String>,
-    /// Whether another member could review the session.
+    /// Whether another member could review the session afterwards.
     reviewable: bool,
     projects: Vec<ProjectView>,
     clusters: Vec<ClusterView>,
-    /// How the reader confirms the start, if they have to.
+    /// The factors with which the user can confirm the start, if step-up authentication is required.
     step_up: Option<Ways>,
 ) -> impl IntoView {
     let form = Typed::new(form::of::<StartSession>());
@@ -232,7 +232,7 @@ fn StartForm(
     }
 }
 
-/// Every action that a session can cover, by category.
+/// Returns all actions that a session can cover, grouped by category.
 fn covered() -> Vec<Choice> {
     let known = actions::known();
     let covered = known.all().filter(|definition| definition.action != Action::BreakGlassInitiate);
@@ -267,7 +267,7 @@ fn resources(form: Typed, projects: &[ProjectView], clusters: &[ClusterView]) ->
         projects.iter().map(|project| Choice::new(project.slug.clone(), project.slug.clone())).collect();
     let clusters: Vec<Choice> =
         clusters.iter().map(|cluster| Choice::new(cluster.slug.clone(), cluster.slug.clone())).collect();
-    // The narrowest come first; the others are there for whoever needs them.
+    // Environments come first, because they're the narrowest scope. Projects and clusters start collapsed.
     let selected = move |name: &str| form.values(name, &[]);
     let narrow = (!environments.is_empty()).then(|| {
         let selected = selected("environments");

@@ -1,4 +1,4 @@
-//! Sessions as a table: when, who, where, how long, what was skipped, and how the review stands.
+//! The table of break-glass sessions.
 
 use chrono::{SecondsFormat, TimeDelta};
 use governance::time::duration_in_words;
@@ -21,7 +21,7 @@ const COLUMNS: [&str; 6] = [
     t!(break_glass.review_column),
 ];
 
-/// The table. On a phone, each session is a small card.
+/// Lists each session's start, holder, scope, duration, bypassed policies and review status.
 #[component]
 pub fn SessionsTable(sessions: Vec<SessionView>, moment: Moment) -> impl IntoView {
     let rows: Vec<_> = sessions.into_iter().map(|session| view! { <SessionLine session moment /> }).collect();
@@ -43,7 +43,7 @@ fn SessionLine(session: SessionView, moment: Moment) -> impl IntoView {
     } else {
         duration_in_words(TimeDelta::seconds(session.seconds)).into_any()
     };
-    // There is no review yet.
+    // An active session has no review yet, so the review column shows its state.
     let active = active.then(|| view! { <SessionBadge state=session.state /> });
     let review = session.review.as_ref();
     let justified = review.map(|review| review.justified);
@@ -72,11 +72,11 @@ fn SessionLine(session: SessionView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// Each policy and each freeze by its name, and for how many requests.
+/// Lists the bypassed policies and freezes by name, with the number of requests that bypassed them.
 fn skipped(skipped: &SkippedView, requests: u64) -> AnyView {
     let mut names: Vec<&str> = Vec::new();
     for policy in &skipped.policies {
-        // The page of the session names the versions.
+        // List each policy once. The session's page shows the versions.
         if !names.contains(&policy.name.as_str()) {
             names.push(&policy.name);
         }

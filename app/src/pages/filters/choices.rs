@@ -1,4 +1,4 @@
-//! The people and places that filters offer.
+//! The members and resources that filter selects offer.
 
 use governance::policy::Scope;
 use governance::wire::Ref;
@@ -9,7 +9,7 @@ use service::{Caller, Error, System, directory, service_accounts};
 use crate::components::requests::visible::visible;
 use crate::kit::Choice;
 
-/// What there is to choose from.
+/// An organization's members, service accounts and resources, as options for filters.
 pub struct Choices {
     members: Vec<MemberView>,
     service_accounts: Vec<Ref>,
@@ -18,7 +18,7 @@ pub struct Choices {
 }
 
 impl Choices {
-    /// Those of the caller's organization.
+    /// Loads the options of the caller's organization.
     pub async fn load(system: &System, caller: &Caller) -> Result<Self, Error> {
         Ok(Self {
             members: directory::members::list(system, caller, None, &Seek::first()).await?.items,
@@ -28,12 +28,12 @@ impl Choices {
         })
     }
 
-    /// Members by id, and the one that is chosen.
+    /// Returns the members as options whose values are IDs. `selected` is always among them.
     pub fn members(&self, chosen: &str) -> Vec<Choice> {
         with(chosen, self.people().collect())
     }
 
-    /// Members, then service accounts, by id, and the one that is chosen.
+    /// Like [`Self::members`], followed by the service accounts.
     pub fn actors(&self, chosen: &str) -> Vec<Choice> {
         with(chosen, self.people().chain(self.service_accounts.iter().map(of_service_account)).collect())
     }
@@ -42,8 +42,9 @@ impl Choices {
         self.members.iter().map(|member| Choice::new(member.id.to_string(), visible(&member.name).0))
     }
 
-    /// Resources as a [`Resource`] is written, and the one that is chosen. By id, as events lead here, so that a new slug
-    /// breaks no address.
+    /// Returns the resources as options in the format of [`ResourceFilter`]. `selected` is always among them.
+    ///
+    /// The values use IDs, as links from events do, so that renaming a slug doesn't break URLs.
     pub fn resources(&self, chosen: &str) -> Vec<Choice> {
         let project = |one: &ProjectView| {
             Choice::new(format!("project:{}", one.id), one.slug.clone()).group(t!(filters.projects))
@@ -63,18 +64,18 @@ impl Choices {
     }
 }
 
-/// A service account, which stands after the people.
+/// Returns the option for a service account, in the "Service accounts" group.
 pub fn of_service_account(account: &Ref) -> Choice {
     Choice::new(account.id.to_string(), visible(&account.name).0).group(t!(filters.service_accounts))
 }
 
-/// What a value is called among its choices; itself where it is none of them.
+/// Returns the label of the option with this value, or the value itself if there is no such option.
 pub fn label_of(choices: &[Choice], value: &str) -> String {
     let known = choices.iter().find(|choice| choice.value == value);
     visible(known.map_or(value, |choice| &choice.label)).0
 }
 
-/// The choices with the one that is chosen: what is gone, or named by its slug, stays.
+/// Adds `selected` to the options if it's missing, such as for a deleted item or one given by slug.
 fn with(chosen: &str, mut choices: Vec<Choice>) -> Vec<Choice> {
     if !chosen.is_empty() && !choices.iter().any(|choice| choice.value == chosen) {
         let label = chosen.split_once(':').map_or(chosen, |(_, named)| named).to_owned();
@@ -83,23 +84,23 @@ fn with(chosen: &str, mut choices: Vec<Choice>) -> Vec<Choice> {
     choices
 }
 
-/// A resource as an address names it: `project:api`, `environment:api/production`, or with an id.
+/// A resource in a URL, by name or ID, such as `project:api` or `environment:api/production`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resource {
-    /// Never the organization.
+    /// The resource's scope, which is never the organization.
     pub level: Scope,
     pub named: String,
 }
 
 impl Resource {
-    /// Reads it; `None` where the text names no resource.
+    /// Parses `level:name`. Returns `None` if the text doesn't have that format.
     pub fn read(text: &str) -> Option<Self> {
         let (level, named) = text.split_once(':')?;
         let level = level.parse().ok().filter(|level| *level != Scope::Organization)?;
         Some(Self { level, named: named.to_owned() }).filter(|resource| !resource.named.is_empty())
     }
 
-    /// The project, the environment and the cluster that a list is narrowed to: one of them, or none.
+    /// Returns the filter values for project, environment and cluster, in that order. At most one is set.
     pub fn places(chosen: Option<&Self>) -> [Option<String>; 3] {
         let at = |level| chosen.filter(|resource| resource.level == level).map(|resource| resource.named.clone());
         [Scope::Project, Scope::Environment, Scope::Cluster].map(at)

@@ -1,4 +1,4 @@
-//! The days to which a list is narrowed: two dates, or a time that people ask for by name.
+//! The date range filter: two dates, or a named period such as "Last week".
 
 use chrono::{Datelike, Days, Months, NaiveDate, SecondsFormat};
 use governance::Timestamp;
@@ -10,13 +10,13 @@ use words::view;
 use super::{parsed, read_value};
 use crate::kit::{Tab, TextInput};
 
-/// The first day as the address names it.
+/// The query parameter for the first day.
 pub const FROM: &str = "from";
 
-/// The last day as the address names it.
+/// The query parameter for the last day.
 pub const UNTIL: &str = "until";
 
-/// The first and the last day, both included, in the organization's zone.
+/// An inclusive range of days in the organization's time zone.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DayRange {
     pub from: Option<NaiveDate>,
@@ -24,7 +24,7 @@ pub struct DayRange {
 }
 
 impl DayRange {
-    /// Reads the address of the page. What means nothing is added to `strange`.
+    /// Parses the range from the current page's query string. Adds a warning for each invalid value.
     pub fn read(strange: &mut Vec<String>) -> Self {
         let mut day = |name| read_value(name, strange, parsed, t!(filters.not_a_day));
         let days = Self { from: day(FROM), until: day(UNTIL) };
@@ -38,18 +38,18 @@ impl DayRange {
         self.from.zip(self.until).is_some_and(|(from, until)| from > until)
     }
 
-    /// The days that narrow. Reversed ones don't.
+    /// Returns the range to filter by. A reversed range is ignored.
     fn narrowing(self) -> Self {
         if self.is_reversed() { Self::default() } else { self }
     }
 
-    /// What narrows, as field and value.
+    /// Returns the effective range as query parameter names and values.
     pub fn given(self) -> [(&'static str, Option<String>); 2] {
         let Self { from, until } = self.narrowing();
         [(FROM, from), (UNTIL, until)].map(|(name, day)| (name, day.map(|day| day.to_string())))
     }
 
-    /// The instants at which the first day begins and the last one is over.
+    /// Returns the start of the first day and the exclusive end of the last day.
     pub fn instants(self, zone: Tz) -> [Option<Timestamp>; 2] {
         let Self { from, until } = self.narrowing();
         let after = until.and_then(|day| day.checked_add_days(Days::new(1)));
@@ -57,18 +57,18 @@ impl DayRange {
     }
 }
 
-/// An instant as REST takes it.
+/// Formats a timestamp as RFC 3339, for the REST API.
 pub fn instant(at: Option<Timestamp>) -> Option<String> {
     at.map(|at| at.to_rfc3339_opts(SecondsFormat::Secs, true))
 }
 
-/// A day that narrows: "From 31 Jan 2026".
+/// Returns the chip label of a date filter, such as "From 31 Jan 2026".
 pub fn day_in_words(name: &str, value: &str) -> String {
     let day = value.parse::<NaiveDate>().map_or_else(|_| value.to_owned(), |day| day.format("%-d %b %Y").to_string());
     if name == FROM { t!(filters.from_day, day) } else { t!(filters.until_day, day) }
 }
 
-/// The two dates in a form of filters. They keep what was typed, also where it is ignored.
+/// Renders the two date inputs of a filter form. They keep their values even if the range is reversed and ignored.
 #[component]
 pub fn DayFields(days: DayRange) -> impl IntoView {
     let value = |day: Option<NaiveDate>| day.map(|day| day.to_string()).unwrap_or_default();
@@ -78,11 +78,11 @@ pub fn DayFields(days: DayRange) -> impl IntoView {
     }
 }
 
-/// A span of whole days that moves with the calendar.
+/// A range of whole days relative to today.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Period {
     Today,
-    /// Monday to Sunday, as all weeks.
+    /// Weeks run from Monday to Sunday.
     ThisWeek,
     LastWeek,
     LastMonth,
@@ -90,7 +90,6 @@ pub enum Period {
 }
 
 impl Period {
-    /// What people call it.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Today => t!(filters.today),
@@ -101,7 +100,7 @@ impl Period {
         }
     }
 
-    /// Its days, as seen on a day; `None` at the end of the calendar.
+    /// Returns the period's days relative to `today`, or `None` if a date is out of range.
     pub fn days(self, today: NaiveDate) -> Option<DayRange> {
         let (from, until) = self.ends(today)?;
         Some(DayRange { from: Some(from), until: Some(until) })
@@ -130,12 +129,11 @@ impl Period {
     }
 }
 
-/// The first day of a day's week.
 fn monday(day: NaiveDate) -> Option<NaiveDate> {
     day.checked_sub_days(Days::new(day.weekday().num_days_from_monday().into()))
 }
 
-/// The same list at all times and within each of these periods, as tabs. `href` gives the address for some days.
+/// Returns an "All time" tab and a tab for each period. `href` builds the list's URL for a range.
 pub fn period_tabs(
     periods: &[Period],
     shown: DayRange,

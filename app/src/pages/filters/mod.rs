@@ -1,4 +1,4 @@
-//! What the filters of several lists have in common: people, places and days, and what in an address means nothing.
+//! Filters that several list pages share: members, resources and dates, and warnings for invalid values.
 
 mod choices;
 mod days;

@@ -1,4 +1,4 @@
-//! What an address asks for that means nothing.
+//! Parses query parameters, and warns about invalid values.
 
 use leptos::prelude::*;
 use words::view;
@@ -7,7 +7,7 @@ use crate::components::requests::visible::visible;
 use crate::kit::{Notice, Tone};
 use crate::page;
 
-/// A value of the address. One that means nothing is added to `strange`, with these words behind it.
+/// Parses a query parameter. If it's invalid, adds a warning that consists of the quoted value and `problem`.
 pub fn read_value<T>(
     name: &str,
     strange: &mut Vec<String>,
@@ -22,12 +22,11 @@ pub fn read_value<T>(
     meant
 }
 
-/// What a text means, if anything.
 pub fn parsed<T: std::str::FromStr>(text: &str) -> Option<T> {
     text.parse().ok()
 }
 
-/// What means nothing, a sentence each. The list is shown without it; `href` is its address.
+/// Renders a notice that lists the ignored values. `href` is the list's URL without them.
 pub fn strange(said: &[String], href: String) -> Option<AnyView> {
     let said: Vec<_> = said.iter().map(|said| view! { <li>{format!("{}.", visible(said).0)}</li> }).collect();
     (!said.is_empty()).then(|| {

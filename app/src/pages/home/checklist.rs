@@ -1,4 +1,4 @@
-//! The steps of a new organization to its first approval.
+//! The onboarding checklist, which guides a new organization to its first approval.
 
 use governance::Permission;
 use leptos::prelude::*;
@@ -8,12 +8,11 @@ use words::view;
 use crate::kit::{Card, Glyph, Icon, LinkButton, PrefetchWasm, Size, Variant};
 use crate::session::Viewer;
 
-/// One step.
 struct Step {
     done: bool,
     title: &'static str,
     says: &'static str,
-    /// Where it is done, and the words of the way there.
+    /// The URL and the label of the link to the step's page.
     way: (&'static str, &'static str),
     needs: Permission,
 }
@@ -58,11 +57,11 @@ fn steps(set_up: SetUp, pending: bool) -> [Step; 5] {
     ]
 }
 
-/// The steps with their ticks. The next one stands out.
+/// Lists the steps with their status, and highlights the next one that the user can do.
 #[component]
 pub fn Checklist(
     set_up: SetUp,
-    /// Whether a request waits for approval.
+    /// Whether any request is waiting for approval.
     pending: bool,
     viewer: Viewer,
 ) -> impl IntoView {

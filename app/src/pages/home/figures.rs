@@ -1,4 +1,4 @@
-//! How the last 7 days went.
+//! The home page's metrics for the last 7 days.
 
 use std::cmp::Ordering;
 
@@ -13,11 +13,11 @@ use crate::moment::Moment;
 use crate::pages::insights::{Wanted, requests};
 use crate::pages::link::link;
 
-/// A few figures of insights, each with the way to its requests.
+/// Shows a few metrics from Insights, each with a link to the underlying list.
 #[component]
 pub fn Figures(
     recent: Recent,
-    /// How many requests are pending.
+    /// The number of pending requests.
     pending: u64,
     moment: Moment,
 ) -> impl IntoView {
@@ -61,7 +61,7 @@ pub fn Figures(
     }
 }
 
-/// "3 more".
+/// Describes the change from the previous period, such as "3 more".
 fn more_or_fewer(count: Compared<u64>) -> String {
     let change = count.now.abs_diff(count.before);
     match count.now.cmp(&count.before) {
@@ -71,11 +71,11 @@ fn more_or_fewer(count: Compared<u64>) -> String {
     }
 }
 
-/// "20 min faster"; nothing where there is nothing to compare.
+/// Describes the change from the previous period, such as "20 min faster". Empty if either value is missing.
 fn faster_or_slower(seconds: Compared<Option<u64>>) -> String {
     let Some((now, before)) = seconds.now.zip(seconds.before) else { return String::new() };
     let change = now.abs_diff(before);
-    // Each is off by 3 % at most.
+    // Each median can be off by 3%, so a difference of up to 1/16 counts as no change.
     if change * 16 <= before {
         return t!(home.no_change).to_owned();
     }

@@ -1,4 +1,4 @@
-//! `/`: the first page after logging in. On a server without an organization it says how to set it up.
+//! `/`: the home page. On a server without an organization, it explains the setup.
 
 mod checklist;
 mod figures;
@@ -15,7 +15,7 @@ use crate::session::system;
 use crate::{Refused, page};
 use overview::Overview;
 
-/// What needs the reader, or how to set the server up.
+/// Shows the member's overview, or the setup instructions if there is no organization yet.
 #[component]
 pub fn Home() -> impl IntoView {
     page::load(async { Ok::<_, Refused>(service::accounts::setup::needed(&system()?).await?) }, |needed| {
@@ -23,7 +23,7 @@ pub fn Home() -> impl IntoView {
     })
 }
 
-/// What to do on a server that has no organization yet.
+/// Explains how to set up a server that has no organization yet.
 #[component]
 fn SetupNeeded() -> impl IntoView {
     view! {

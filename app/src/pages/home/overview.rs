@@ -1,4 +1,4 @@
-//! What needs the reader, their own requests, what runs without approval now, what failed today, and the last 7 days.
+//! A member's home page: their tasks and requests, active break-glass sessions, today's failures and recent metrics.
 
 use governance::ids::MemberId;
 use governance::time::start_of_day;
@@ -24,26 +24,26 @@ use crate::moment::Moment;
 use crate::session::{Viewer, system, viewer};
 use crate::{Refused, page};
 
-/// How many things of a kind are shown. The others are one click away.
+/// Longer lists are cut off, and link to the full list.
 const MOST: u64 = 5;
 
-/// What the page shows.
 struct Today {
     viewer: Viewer,
+    /// The onboarding progress. `None` after the organization's first approval, or if the user can't do the setup.
     set_up: Option<SetUp>,
     counts: Counts,
-    /// Requests that need the reader, emergencies and then the riskiest first.
+    /// Requests that await the user's review. Emergencies come first, then the highest risk.
     approvals: Vec<RequestView>,
-    /// Break-glass sessions that the reader can review, the oldest first.
+    /// Break-glass sessions that the user can review, oldest first.
     reviews: Vec<SessionView>,
     follow_ups: Vec<OwnFollowUp>,
-    /// The reader's own requests that aren't at their end, but for those that need their approval.
+    /// The user's unfinished requests, except those already in `approvals`.
     own: Vec<RequestView>,
-    /// Break-glass sessions that are active.
+    /// Active break-glass sessions.
     running: Running,
     /// Requests that failed or expired today.
     troubles: Vec<RequestView>,
-    /// For people who can see insights.
+    /// Metrics for the last 7 days, if the user can see Insights.
     recent: Option<Recent>,
 }
 
@@ -62,7 +62,8 @@ async fn load() -> Result<Today, Refused> {
     approvals.truncate(usize::try_from(MOST).unwrap_or_default());
     let (mut reviews, mut running) = (Vec::new(), viewer.running.clone());
     if viewer.may(Permission::BreakGlassReview) {
-        // Every page tells them only to people who are alerted of them or can end them.
+        // `viewer.running` only has others' sessions for members who get alerts or can end them, so load them for
+        // reviewers.
         if running.others.is_empty() {
             let active = break_glass::list(&system, caller, SessionFilter::Active, &few).await?.items;
             let others = active.into_iter().filter(|session| session.holder.id != caller.member.0);
@@ -70,7 +71,7 @@ async fn load() -> Result<Today, Refused> {
                 |session: SessionView| Other { id: session.id, holder: session.holder.name, ends_at: session.ends_at };
             running.others = others.map(other).collect();
         }
-        // Their own are among them, which others review.
+        // Fetch extra rows, because the result includes the user's own sessions, which they can't review.
         let more = Seek { after: None, limit: Some(5 * MOST) };
         reviews = break_glass::list(&system, caller, SessionFilter::Owing, &more).await?.items;
         reviews.retain(|session| session.can_review);
@@ -83,7 +84,7 @@ async fn load() -> Result<Today, Refused> {
     let mut own = if counts.mine > 0 { own_open(&system, caller).await? } else { Vec::new() };
     own.retain(|request| approvals.iter().all(|other| other.id != request.id));
     own.truncate(usize::try_from(MOST).unwrap_or_default());
-    // Before the first approval there is nothing to compare.
+    // There are no metrics to show before the first approval.
     let has_figures = set_up.is_none() && viewer.may(Permission::AuditRead);
     Ok(Today {
         set_up,
@@ -99,7 +100,7 @@ async fn load() -> Result<Today, Refused> {
     })
 }
 
-/// The caller's requests that aren't at their end. What the caller can run comes first.
+/// Returns the caller's unfinished requests. Approved ones, which are ready to run, come first.
 async fn own_open(system: &System, caller: &Caller) -> Result<Vec<RequestView>, Refused> {
     let few = Seek { after: None, limit: Some(MOST) };
     let mut own = Vec::new();
@@ -111,7 +112,7 @@ async fn own_open(system: &System, caller: &Caller) -> Result<Vec<RequestView>, 
     Ok(own)
 }
 
-/// The first page of a member.
+/// The home page of a logged-in member.
 #[component]
 pub fn Overview() -> impl IntoView {
     page::inside(load(), body)
@@ -121,7 +122,7 @@ fn body(today: Today) -> impl IntoView {
     let Today { viewer, set_up, counts, approvals, reviews, follow_ups, own, running, troubles, recent } = today;
     let (me, moment) = (viewer.caller.member, viewer.moment);
     let actions = viewer.may(Permission::RequestsOpen).then(|| {
-        // While there are steps to do, the next one is the primary button.
+        // During onboarding, the checklist's next step has the primary button.
         let variant = if set_up.is_some() { Variant::Secondary } else { Variant::Primary };
         view! { <LinkButton href="/requests/new" variant icon=Glyph::Plus>{t!(home.new_request)}</LinkButton> }
     });
@@ -144,7 +145,7 @@ fn body(today: Today) -> impl IntoView {
     }
 }
 
-/// Requests, reviews of break-glass sessions and follow-ups in one list.
+/// Lists the user's tasks: requests to approve, break-glass sessions to review, and follow-ups.
 #[component]
 fn NeedsYou(
     counts: Counts,
@@ -184,11 +185,11 @@ fn nothing(counts: &Counts) -> AnyView {
     view! { <EmptyState icon=Glyph::CheckCheck title=t!(home.empty_title) text>{pending}</EmptyState> }.into_any()
 }
 
-/// The reader's own requests, unless there are none.
+/// Lists the user's own requests. Renders nothing if there are none.
 #[component]
 fn OwnRequests(
     requests: Vec<RequestView>,
-    /// How many of them aren't at their end.
+    /// The total number of the user's unfinished requests.
     open: u64,
     me: MemberId,
     moment: Moment,
@@ -206,7 +207,7 @@ fn OwnRequests(
     })
 }
 
-/// What failed or expired today, unless nothing did.
+/// Lists the requests that failed or expired today. Renders nothing if there are none.
 #[component]
 fn Troubles(requests: Vec<RequestView>, me: MemberId, moment: Moment) -> impl IntoView {
     (!requests.is_empty()).then(|| {

@@ -1,4 +1,4 @@
-//! What break-glass sessions ask of the reader, and those that are active.
+//! The home page's rows for break-glass reviews, follow-ups and active sessions.
 
 use governance::time::day_in_words;
 use governance::wire::break_glass::SessionView;
@@ -13,14 +13,14 @@ use crate::components::requests::visible::visible;
 use crate::kit::{Card, Glyph, Icon};
 use crate::moment::Moment;
 
-/// One line: what it is, with the way there, and more about it as `<span>`s.
+/// A row with a linked title. The children are `<span>`s with details.
 #[component]
 fn Task(
     #[prop(into)] id: String,
     icon: Glyph,
     #[prop(into)] href: String,
     #[prop(into)] title: String,
-    /// Approvals are skipped right now.
+    /// Uses the break-glass style, for a session that is active.
     #[prop(optional)]
     hazard: bool,
     children: Children,
@@ -36,7 +36,7 @@ fn Task(
     }
 }
 
-/// A session that the reader can review.
+/// The row for a session that the user can review.
 #[component]
 pub fn ReviewTask(session: SessionView, moment: Moment) -> impl IntoView {
     let title = t!(home.review_session, holder = visible(&session.holder.name).0);
@@ -59,7 +59,7 @@ pub fn ReviewTask(session: SessionView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// Something that a review asks of the reader.
+/// The row for a follow-up that a session's review assigned to the user.
 #[component]
 pub fn FollowUpTask(follow_up: OwnFollowUp, moment: Moment) -> impl IntoView {
     let OwnFollowUp { id, session, what, due } = follow_up;
@@ -79,7 +79,7 @@ pub fn FollowUpTask(follow_up: OwnFollowUp, moment: Moment) -> impl IntoView {
     }
 }
 
-/// The sessions in which approvals are skipped now.
+/// Lists the active break-glass sessions, with the user's own first.
 #[component]
 pub fn ActiveSessions(mine: Option<Mine>, others: Vec<Other>, moment: Moment) -> impl IntoView {
     let mine = mine.map(|session| (session.id, t!(home.your_session).to_owned(), session.ends_at));

@@ -1,4 +1,4 @@
-//! `/insights/requests`: the requests behind a figure.
+//! `/insights/requests`: lists the requests behind a metric.
 
 use governance::insights::{Period, QUICK_SECONDS, Span};
 use governance::wire::Page;
@@ -18,7 +18,7 @@ use crate::pages::link::link;
 use crate::session::{caller, system};
 use crate::{Refused, page};
 
-/// The fields of the address, in their order.
+/// The page's query parameters, in URL order.
 const FIELDS: [&str; 12] = [
     "from",
     "until",
@@ -40,9 +40,9 @@ struct Labels {
     title: &'static str,
     empty_title: &'static str,
     empty_text: &'static str,
-    /// The column with the day on which the wait ended.
+    /// The heading of the column with the date of the decision or expiry.
     day: &'static str,
-    /// The column with the length of the wait.
+    /// The heading of the column with the waiting time.
     wait: &'static str,
 }
 
@@ -63,19 +63,20 @@ const EXPIRED: Labels = Labels {
 };
 
 struct Decided {
-    /// What stands in the address, by [`FIELDS`].
+    /// The current values of [`QUERY_PARAMS`], in the same order.
     values: [Option<String>; FIELDS.len()],
-    /// Whether this is not the start of the list.
+    /// Whether this page comes after the first one.
     further: bool,
     filter: RequestFilter,
+    /// The policy, team, project or members that the list is restricted to, with their names.
     subject: Option<NamedPart>,
     span: Span,
-    /// The figures that the breadcrumb leads back to.
+    /// The query of the Insights page that the breadcrumb links back to.
     overview: Wanted,
     found: Page<DecidedView>,
 }
 
-/// `/insights/requests`; 403 without `audit.read`.
+/// `/insights/requests`. Responds with 403 without the `audit.read` permission.
 #[component]
 pub fn DecidedPage() -> impl IntoView {
     page::inside(
@@ -83,7 +84,7 @@ pub fn DecidedPage() -> impl IntoView {
             let moment = Moment::load().await?;
             let today = moment.local(moment.now).date_naive();
             let filter = read();
-            // What lies ahead holds nothing.
+            // Future days have no requests, so end the range today at the latest.
             let until = filter.until.unwrap_or(today).min(today);
             let from = filter.from.filter(|from| *from <= until).unwrap_or(Period::Month.until(until).from);
             let filter = RequestFilter { from: Some(from), until: Some(until), ..filter };
@@ -115,12 +116,12 @@ fn value<T: std::str::FromStr>(name: &str) -> Option<T> {
     page::query(name)?.parse().ok()
 }
 
-/// The period of the figures, if the list has only one of its days or weeks.
+/// Returns the Insights page's whole period, if this list only covers one of its days or weeks.
 fn whole_period() -> Option<Span> {
     Some(Span { from: value("periodFrom")?, until: value("periodUntil")? })
 }
 
-/// What the address asks for. What means nothing does not narrow.
+/// Parses the filter from the query string, and ignores invalid values.
 fn read() -> RequestFilter {
     let part = value("policy").map(Part::Policy).or_else(|| value("team").map(Part::Team));
     let part = part.or_else(|| value("project").map(Part::Project));
@@ -180,7 +181,7 @@ fn show(data: Decided) -> impl IntoView {
     }
 }
 
-/// Which requests these are, in words.
+/// Describes the list's date range and filters, for the page header.
 fn describe(subject: Option<&NamedPart>, at_least: Option<u64>, span: Span) -> String {
     let whose = match subject {
         None => String::new(),

@@ -1,4 +1,4 @@
-//! Which days the pages show: the part of the address after the question mark.
+//! Parses and builds the URLs of the Insights pages.
 
 use chrono::{Days, NaiveDate};
 use governance::insights::{Period, Span};
@@ -7,58 +7,59 @@ use uuid::Uuid;
 use crate::page;
 use crate::pages::link::link;
 
-/// What the address of the figures asks for. What means nothing counts as absent.
+/// The period that the Insights page shows. Invalid values in the URL are ignored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
     pub period: Period,
-    /// The last day, where that isn't today.
+    /// The period's last day. `None` means today.
     pub until: Option<NaiveDate>,
 }
 
 impl Wanted {
-    /// Reads the address of the page.
+    /// Parses the current page's query string.
     pub fn read(today: NaiveDate) -> Self {
         let period = page::query("period").and_then(|text| text.parse().ok()).unwrap_or_default();
         let until = page::query("until").and_then(|text| text.parse().ok()).filter(|day| *day < today);
         Self { period, until }
     }
 
-    /// The figures that link to the requests of `span`: the period with exactly these days, or else the usual one.
+    /// Returns the query for the period that covers exactly `span`, or else for the default period with the same last
+    /// day.
     pub fn of_span(span: Span, today: NaiveDate) -> Self {
         let period = Period::ALL.into_iter().find(|period| period.until(span.until) == span).unwrap_or_default();
         Self { period, until: (span.until < today).then_some(span.until) }
     }
 
-    /// The address of these figures below `path`.
+    /// Appends this query to `path`.
     fn at(self, path: &str) -> String {
         let until = self.until.map(|day| day.to_string());
         let period = Some(self.period.word()).filter(|_| self.period != Period::default());
         link(path, &[("period", period), ("until", until.as_deref())])
     }
 
-    /// The address of the page.
     pub fn page(self) -> String {
         self.at("/insights")
     }
 
-    /// The address of the same figures as a table for spreadsheets.
+    /// Returns the REST URL that exports these metrics as CSV.
     pub fn export(self) -> String {
         let address = self.at("/api/v1/insights/export");
         format!("{address}{}bom=true", if address.contains('?') { '&' } else { '?' })
     }
 
-    /// The same length of time, just before `from`.
+    /// Returns the query for a period of the same length that ends the day before `from`.
     pub fn before(self, from: NaiveDate) -> Self {
         Self { until: from.checked_sub_days(Days::new(1)), ..self }
     }
 
-    /// The latest figures.
+    /// Returns the query for a period of the same length that ends today.
     pub fn latest(self) -> Self {
         Self { until: None, ..self }
     }
 }
 
-/// The address of the requests that ended on some days; `part` names whose, as field and id.
+/// Returns the URL that lists the requests that ended in `span`. `part` is an optional filter, as a query parameter's
+/// name and value.
 pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
     let (from, until) = (span.from.to_string(), span.until.to_string());
     let mut query = vec![("from", Some(from.as_str())), ("until", Some(until.as_str()))];
@@ -66,17 +67,18 @@ pub fn requests(span: Span, part: Option<(&str, String)>) -> String {
     link("/insights/requests", &query)
 }
 
-/// The link to the requests of one day or week. It names the `whole` period, for the way back.
+/// Returns the URL that lists the requests of one day or week of a chart. It includes the `whole` period for the
+/// breadcrumb.
 pub fn step_requests(step: Span, whole: Span) -> String {
     format!("{}&periodFrom={}&periodUntil={}", requests(step, None), whole.from, whole.until)
 }
 
-/// The link to the requests of one member that another one approved on some days.
+/// Returns the URL that lists the requests of `requester` that `approver` approved in `span`.
 pub fn pair_requests(span: Span, requester: Uuid, approver: Uuid) -> String {
     format!("{}&requester={requester}&approver={approver}", requests(span, None))
 }
 
-/// Days in words: "25 Nov 2026 to 22 Dec 2026".
+/// Formats a date range, such as "25 Nov 2026 to 22 Dec 2026".
 pub fn in_words(span: Span) -> String {
     let day = |day: NaiveDate| day.format("%-d %b %Y").to_string();
     if span.from == span.until {

@@ -1,4 +1,4 @@
-//! Insights: `/insights`, and `/insights/requests` with the requests behind a figure.
+//! The Insights pages: metrics at `/insights`, and the requests behind a metric at `/insights/requests`.
 
 mod decided;
 mod filters;

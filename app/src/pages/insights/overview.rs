@@ -1,4 +1,4 @@
-//! `/insights`: how long requests wait, and what is worth a look.
+//! The Insights page: approval waiting times, and patterns that deserve attention.
 
 use governance::insights::{Period, Span};
 use governance::wire::insights::{GroupView, InsightsView, LengthView, StepView, WaitsView};
@@ -14,7 +14,7 @@ use crate::moment::Moment;
 use crate::session::{caller, system};
 use crate::{Refused, page};
 
-/// `/insights`; 403 without `audit.read`.
+/// `/insights`. Responds with 403 without the `audit.read` permission.
 #[component]
 pub fn InsightsPage() -> impl IntoView {
     page::inside(
@@ -89,7 +89,7 @@ fn show(wanted: Wanted, view: InsightsView) -> impl IntoView {
     }
 }
 
-/// The figures that matter most, each with the way to its requests.
+/// Renders the key metrics, each with a link to its requests.
 fn figures(view: &InsightsView, span: Span) -> AnyView {
     let decided = requests(span, None);
     let slow =
@@ -135,7 +135,7 @@ fn figures(view: &InsightsView, span: Span) -> AnyView {
     view! { <Card><div class="figures">{all.into_iter().collect_view()}</div></Card> }.into_any()
 }
 
-/// The charts with their table, and the same by policy, team and project.
+/// Renders the waiting time charts and their table, and the breakdowns by policy, team and project.
 fn decisions(view: &InsightsView, span: Span) -> AnyView {
     let chart = |which: fn(&WaitsView) -> Option<LengthView>| {
         view.steps.iter().map(|one| step(one, which(&one.waits), span)).collect::<Vec<_>>()
@@ -180,7 +180,7 @@ fn decisions(view: &InsightsView, span: Span) -> AnyView {
     .into_any()
 }
 
-/// A column of a chart.
+/// Builds the chart column for one day or week.
 fn step(one: &StepView, length: Option<LengthView>, whole: Span) -> Step {
     let days = Span { from: one.from, until: one.until };
     let says = match length {

@@ -1,4 +1,4 @@
-//! What is worth a look: what waits, patterns among approvers, break-glass, policies without effect.
+//! Insights cards for pending requests, approval patterns, break-glass use and unused policies.
 
 use governance::insights::{Age, QUICK_SECONDS, Span};
 use governance::wire::Ref;
@@ -12,7 +12,7 @@ use crate::components::requests::visible::visible;
 use crate::kit::{Card, Cell, Column, LinkButton, Row, Size, Stat, Table};
 use crate::pages::link::link;
 
-/// Pending requests by age, in the order of [`Age::ALL`]. They're pending now, so their links have no period.
+/// Counts pending requests by age, in the order of [`Age::ALL`]. The counts are current, so the links have no period.
 #[component]
 pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
     let all: u64 = ages.iter().map(|age| age.count).sum();
@@ -42,7 +42,7 @@ pub(super) fn Pending(ages: Vec<AgeView>) -> impl IntoView {
     }
 }
 
-/// Approvals within seconds, and pairs of people who approve each other's requests.
+/// Lists members who approve within seconds, and pairs of members who approve each other's requests.
 #[component]
 pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) -> impl IntoView {
     let nothing =
@@ -65,7 +65,7 @@ pub(super) fn Patterns(quick: Vec<QuickView>, pairs: Vec<PairView>, span: Span) 
     }
 }
 
-/// Two people, each with the way to their requests.
+/// Renders a line for each member of a pair, with a link to their requests that the other one approved.
 fn pair(pair: PairView, span: Span) -> AnyView {
     let sides = pair.sides.iter().zip(pair.sides.iter().rev()).map(|(side, approver)| {
         let (name, other) = (visible(&side.member.name).0, visible(&approver.member.name).0);
@@ -82,7 +82,7 @@ fn pair(pair: PairView, span: Span) -> AnyView {
     sides.collect_view().into_any()
 }
 
-/// Some lines below a title, if there are any.
+/// Renders a titled list, or nothing if it has no items.
 fn section(title: &'static str, note: Option<&'static str>, items: Vec<AnyView>) -> Option<AnyView> {
     (!items.is_empty()).then(|| {
         view! {
@@ -96,7 +96,7 @@ fn section(title: &'static str, note: Option<&'static str>, items: Vec<AnyView>)
     })
 }
 
-/// Break-glass in the period, and reviews that are overdue.
+/// Shows break-glass use in the period, and the number of overdue reviews.
 #[component]
 pub(super) fn BreakGlass(figures: BreakGlassFigures, span: Span) -> impl IntoView {
     let BreakGlassFigures { sessions, active_seconds, longest_seconds, overdue_reviews } = figures;
@@ -115,7 +115,7 @@ pub(super) fn BreakGlass(figures: BreakGlassFigures, span: Span) -> impl IntoVie
     }
 }
 
-/// Policies that never applied to a request.
+/// Lists the policies that never applied to a request.
 #[component]
 pub(super) fn Unused(policies: Vec<Ref>) -> impl IntoView {
     (!policies.is_empty()).then(|| {

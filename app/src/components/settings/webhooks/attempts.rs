@@ -1,4 +1,4 @@
-//! Every attempt at a delivery.
+//! The timeline of a delivery's attempts.
 
 use leptos::prelude::*;
 use messages::webhooks::{AttemptView, DeliveryState, DeliveryView};
@@ -8,11 +8,11 @@ use super::result;
 use crate::kit::{Card, CodeBlock, EmptyState, Glyph, Timeline, TimelineItem, Tone};
 use crate::moment::Moment;
 
-/// The attempts, the newest first, with what the receiver answered.
+/// Lists the attempts, newest first, with the receiver's responses.
 #[component]
 pub fn AttemptList(delivery: DeliveryView, attempts: Vec<AttemptView>, moment: Moment) -> impl IntoView {
     let tried = u32::try_from(attempts.len()).unwrap_or(u32::MAX);
-    // An attempt that was begun and is not told of: it goes on, or the process that made it is gone.
+    // An attempt was started but has no result. Either it's still running, or its process has died.
     let going = delivery.state == DeliveryState::Waiting && delivery.attempts > tried;
     if attempts.is_empty() && !going {
         let text = match delivery.state {
@@ -64,7 +64,6 @@ fn Attempt(attempt: AttemptView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// How long it took.
 fn took(milliseconds: u32) -> String {
     match milliseconds {
         short @ ..1000 => t!(webhooks.took_milliseconds, milliseconds = short),

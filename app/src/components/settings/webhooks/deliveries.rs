@@ -1,4 +1,4 @@
-//! The deliveries of a webhook.
+//! The table of a webhook's deliveries.
 
 use leptos::prelude::*;
 use messages::webhooks::{DeliveryState, DeliveryView};
@@ -8,7 +8,7 @@ use super::{DeliveryBadge, event_title, result};
 use crate::kit::{Cell, Column, Row, Table};
 use crate::moment::Moment;
 
-/// What was sent, or is to be: the newest first, as it was read.
+/// Lists past and pending deliveries in the given order, which is newest first.
 #[component]
 pub fn DeliveryTable(deliveries: Vec<DeliveryView>, moment: Moment) -> impl IntoView {
     let mut columns = [t!(webhooks.event), t!(webhooks.state), t!(webhooks.last_result)].map(Column::text).to_vec();

@@ -1,4 +1,4 @@
-//! The fields of a webhook.
+//! The fields of the webhook form.
 
 use leptos::prelude::*;
 use messages::outgoing::{CdEventsVersion, Chat, Format, nouns};
@@ -9,17 +9,16 @@ use super::words::{kinds_of, noun_title};
 use crate::form::Typed;
 use crate::kit::{Branch, Checkbox, CheckboxTree, Choice, Field, FormRow, Select, TextInput};
 
-/// What is said of an address, and an example of one.
+/// The hint and the placeholder of the URL field.
 const ADDRESS: (&str, &str) = (t!(webhooks.url_hint), "https://hooks.example.com/countersign");
 const SLACK_ADDRESS: (&str, &str) = (t!(webhooks.url_hint_slack), "https://hooks.slack.com/services/…");
 
-/// Name, address, events, and whether anything is sent.
+/// Renders the inputs for the name, the URL, the events and the "enabled" checkbox.
 #[component]
 pub fn WebhookFields(
     form: Typed,
-    /// The stored values.
     stored: WebhookBody,
-    /// What is shown of an address that is a secret and stays where none is entered.
+    /// The redacted form of the stored URL, if that URL is secret. An empty URL field then keeps the stored URL.
     #[prop(optional_no_strip)]
     keeps: Option<String>,
 ) -> impl IntoView {
@@ -75,7 +74,7 @@ pub fn WebhookFields(
     }
 }
 
-/// In which version of CDEvents approvals are told.
+/// Selects the CDEvents version in which approvals are sent.
 #[component]
 fn CdEventsField(form: Typed, version: CdEventsVersion) -> impl IntoView {
     let choices = CdEventsVersion::ALL.map(|version| {
@@ -98,7 +97,7 @@ fn CdEventsField(form: Typed, version: CdEventsVersion) -> impl IntoView {
     }
 }
 
-/// Which program reads the messages.
+/// Selects the chat application that receives the messages.
 #[component]
 fn ChatField(form: Typed, chat: Chat) -> impl IntoView {
     let choices = Chat::ALL.map(|chat| {

@@ -1,4 +1,4 @@
-//! Webhooks and what became of each delivery.
+//! Components for webhooks and their deliveries.
 
 mod attempts;
 mod deliveries;

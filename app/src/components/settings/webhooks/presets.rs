@@ -1,4 +1,4 @@
-//! Events that belong together, to start from.
+//! Event presets that prefill the form for a new webhook.
 
 use leptos::prelude::*;
 use messages::outgoing::{Format, slack};
@@ -6,21 +6,19 @@ use words::view;
 
 use crate::kit::{LinkButton, Size};
 
-/// What many webhooks are for.
+/// A format and a set of events for a common use of webhooks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventPreset {
-    /// For the address.
+    /// The value of the `preset` query parameter.
     pub key: &'static str,
     pub name: &'static str,
-    /// Who wants it.
     pub says: &'static str,
     pub format: Format,
-    /// As patterns.
+    /// Event patterns, such as `request.*`.
     pub events: &'static [&'static str],
 }
 
 impl EventPreset {
-    /// All of them.
     pub const ALL: [Self; 5] = [
         Self {
             key: "slack",
@@ -68,16 +66,15 @@ impl EventPreset {
         },
     ];
 
-    /// The one with this key.
     pub fn of(key: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|preset| preset.key == key)
     }
 }
 
-/// The presets as cards that fill in the form below.
+/// Renders a card for each preset, with a link that prefills the form.
 #[component]
 pub fn EventPresets(
-    /// The one that is filled in.
+    /// The preset that the form is currently filled with.
     chosen: Option<EventPreset>,
 ) -> impl IntoView {
     let cards: Vec<_> = EventPreset::ALL

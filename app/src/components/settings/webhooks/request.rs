@@ -1,4 +1,4 @@
-//! What is sent.
+//! The card that shows a delivery's HTTP request.
 
 use governance::difference::laid_out;
 use leptos::prelude::*;
@@ -7,11 +7,11 @@ use words::view;
 
 use crate::kit::{Card, Code, CodeBlock, Fact, Facts};
 
-/// The headers in words, and the body.
+/// Shows the request's body and explains its headers.
 #[component]
 pub fn RequestCard(
     detail: DeliveryDetail,
-    /// It is a message for people.
+    /// Whether the webhook has the Slack format, which has no signature headers.
     #[prop(optional)]
     slack: bool,
 ) -> impl IntoView {
@@ -38,10 +38,10 @@ pub fn RequestCard(
     }
 }
 
-/// By what a receiver tells that a delivery is genuine.
+/// Explains the headers that a receiver uses to verify a delivery.
 #[component]
 fn SignedHeaders(
-    /// The delivery's.
+    /// The delivery's ID.
     id: String,
 ) -> impl IntoView {
     view! {

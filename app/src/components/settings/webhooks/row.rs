@@ -1,4 +1,4 @@
-//! A webhook in the list.
+//! A row of the webhook list.
 
 use leptos::prelude::*;
 use messages::outgoing::Format;
@@ -10,7 +10,7 @@ use crate::kit::{Cell, Row};
 use crate::moment::Moment;
 use crate::status::sentence;
 
-/// Name, host, events, state, and what came of the delivery that was tried last.
+/// Shows a webhook's name, host, events and state, and the result of its last delivery.
 #[component]
 pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
     let href = format!("/settings/webhooks/{}", webhook.id);
@@ -49,7 +49,7 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// What is not delivered, if anything.
+/// Describes how many deliveries are waiting and how many were given up. Returns `None` if there are neither.
 fn backlog(webhook: &WebhookView) -> Option<String> {
     let waiting = (webhook.waiting > 0).then(|| t!(webhooks.waiting_count, count = webhook.waiting));
     let dead = (webhook.dead > 0).then(|| t!(webhooks.given_up_count, count = webhook.dead));

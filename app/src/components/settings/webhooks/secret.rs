@@ -1,4 +1,4 @@
-//! The secret that a webhook and its receiver share.
+//! Components that show and rotate a webhook's signing secret.
 
 use governance::Timestamp;
 use leptos::prelude::*;
@@ -12,10 +12,9 @@ use crate::kit::{Button, Card, CodeBlock, Dialog, Form, Glyph, Notice, Variant};
 use crate::moment::Moment;
 use crate::server_functions::webhooks::RotateWebhookSecret;
 
-/// The id of the dialog that rotates it.
 const ROTATE: &str = "rotate";
 
-/// How a receiver finds out that a delivery is genuine, with the published library of Standard Webhooks.
+/// Sample code that verifies a delivery with the Standard Webhooks library.
 const EXAMPLE: &str = r#"// npm install standardwebhooks   (also for Python, Go, Java, Ruby, Rust and others)
 import { Webhook } from "standardwebhooks";
 
@@ -23,7 +22,7 @@ const webhook = new Webhook(process.env.COUNTERSIGN_WEBHOOK_SECRET);
 // The body as it came, not parsed. Throws unless it was signed with the secret within the last five minutes.
 const event = webhook.verify(rawBody, request.headers);"#;
 
-/// A secret that was just made, and how to verify with it.
+/// Shows a newly generated secret once, with sample code that verifies deliveries.
 #[component]
 pub fn SecretShown(secret: String) -> impl IntoView {
     view! {
@@ -41,7 +40,7 @@ pub fn SecretShown(secret: String) -> impl IntoView {
     }
 }
 
-/// Until when the previous secret of a webhook is valid, and the button that rotates.
+/// The [`RotateSecretCard`] of a webhook.
 #[component]
 pub fn SecretCard(webhook: WebhookView, moment: Moment) -> impl IntoView {
     view! {
@@ -56,16 +55,16 @@ pub fn SecretCard(webhook: WebhookView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// Until when a previous secret is valid, and the button that rotates.
+/// Shows when the previous secret expires, and a button that rotates the secret.
 #[component]
 pub fn RotateCard(
-    /// Of what has the secret.
+    /// The ID of the secret's owner, such as a webhook.
     id: String,
-    /// Of what has the secret, in words.
+    /// The display name of the secret's owner.
     #[prop(into)]
     name: String,
     #[prop(into)] title: String,
-    /// Where the form posts to.
+    /// The URL that the form posts to.
     action: &'static str,
     previous_until: Option<Timestamp>,
     moment: Moment,

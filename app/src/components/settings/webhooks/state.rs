@@ -1,4 +1,4 @@
-//! How webhooks and deliveries stand.
+//! Badges and labels for the states of webhooks and deliveries.
 
 use governance::Timestamp;
 use leptos::prelude::*;
@@ -7,10 +7,9 @@ use messages::webhooks::{DeliveryState, WebhookView};
 use crate::kit::{Badge, Glyph, Tone};
 use crate::status::sentence;
 
-/// How long before a delivery is due a page begins to look for what came of it.
+/// A page starts polling for a delivery's result this long before the delivery is due.
 const SOON: chrono::TimeDelta = chrono::TimeDelta::seconds(70);
 
-/// A state of deliveries in a word.
 pub fn delivery_state(state: DeliveryState) -> &'static str {
     match state {
         DeliveryState::Waiting => t!(webhooks.waiting),
@@ -20,14 +19,13 @@ pub fn delivery_state(state: DeliveryState) -> &'static str {
     }
 }
 
-/// Where a delivery stands.
 #[component]
 pub fn DeliveryBadge(
     state: DeliveryState,
-    /// Beside the title of a page.
+    /// Uses the large style, for a badge next to a page title.
     #[prop(optional)]
     large: bool,
-    /// The last attempt failed.
+    /// Whether the last attempt failed.
     failed: bool,
 ) -> impl IntoView {
     let (tone, icon) = match state {
@@ -42,11 +40,11 @@ pub fn DeliveryBadge(
     view! { <Badge tone icon large plain=!large>{says}</Badge> }
 }
 
-/// Whether anything is sent to a webhook.
+/// Shows whether a webhook is enabled.
 #[component]
 pub fn WebhookBadge(
     webhook: WebhookView,
-    /// Beside the title of a page.
+    /// Uses the large style, for a badge next to a page title.
     #[prop(optional)]
     large: bool,
 ) -> impl IntoView {
@@ -58,7 +56,7 @@ pub fn WebhookBadge(
     view! { <Badge tone icon large plain=!large>{says}</Badge> }
 }
 
-/// What came of an attempt, as a sentence.
+/// Describes the result of a delivery attempt in one sentence.
 pub fn result(status: Option<u16>, error: Option<&str>) -> String {
     match (error, status) {
         (Some(error), _) => sentence(error),
@@ -67,8 +65,9 @@ pub fn result(status: Option<u16>, error: Option<&str>) -> String {
     }
 }
 
-/// After how many milliseconds an open page should look again, where one of these deliveries is being made or is
-/// about to be. What comes of a delivery is no event, so nobody tells the page.
+/// Returns the milliseconds after which an open page should refresh, if a delivery is in flight or due soon.
+///
+/// Delivery results don't produce events, so the page has to poll for them.
 pub fn look_again(due: impl IntoIterator<Item = Option<Timestamp>>, now: Timestamp) -> Option<&'static str> {
     due.into_iter().flatten().any(|at| at < now + SOON).then_some("1500")
 }

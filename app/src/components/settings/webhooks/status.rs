@@ -1,4 +1,4 @@
-//! How a webhook stands, and what can be done about it.
+//! The status card of a webhook.
 
 use leptos::prelude::*;
 use messages::webhooks::WebhookView;
@@ -11,7 +11,7 @@ use crate::moment::Moment;
 use crate::server_functions::webhooks::{RetryDeadDeliveries, TestWebhook};
 use crate::status::sentence;
 
-/// Where it sends what, what came of the last delivery, what waits, and the buttons that test and retry.
+/// Shows a webhook's URL, events, last delivery and backlog, with buttons to send a test and to retry.
 #[component]
 pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
     let disabled = webhook.disabled_because.as_deref().map(sentence).map(|because| {
@@ -65,7 +65,7 @@ pub fn WebhookStatus(webhook: WebhookView, moment: Moment) -> impl IntoView {
     }
 }
 
-/// How many deliveries were given up, with the button that sends them again.
+/// Shows how many deliveries were given up, with a button that retries them.
 #[component]
 fn Dead(webhook: WebhookView) -> impl IntoView {
     let retry = (webhook.dead > 0 && webhook.enabled).then(|| {

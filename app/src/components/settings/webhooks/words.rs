@@ -1,13 +1,13 @@
-//! What webhooks listen to and tell of, in words.
+//! Display text for the events and hosts of webhooks.
 
 use governance::event::EventKind;
 use messages::outgoing::Endpoint;
 use messages::webhooks::DeliveryView;
 
-/// How many events are named before the others are counted.
+/// The number of event patterns that are listed by name. The rest become "and 2 more".
 const NAMED: usize = 3;
 
-/// What all kinds of a noun are about: "Requests", "Break-glass".
+/// Returns the title of an event group, such as "Requests" for `request`.
 pub(super) fn noun_title(noun: &str) -> &str {
     match noun {
         "request" => t!(webhooks.group_requests),
@@ -32,14 +32,13 @@ pub(super) fn noun_title(noun: &str) -> &str {
     }
 }
 
-/// The kinds of a noun, in the order of the log's filter.
+/// Returns the event kinds of a group, in the same order as the audit log's filter.
 pub(super) fn kinds_of(noun: &str) -> impl Iterator<Item = EventKind> + '_ {
     let of_noun = move |kind: &EventKind| kind.key().split_once('.').is_some_and(|(before, _)| before == noun);
     EventKind::ALL.iter().copied().filter(of_noun)
 }
 
-/// The patterns of a filter, as people read them: "Request approved, Request rejected and 2 more", "All of
-/// Requests, Teams created".
+/// Describes the patterns of an event filter, such as "Requests: all, Team created".
 pub fn events_in_words(patterns: &[String]) -> String {
     let mut words: Vec<_> = patterns.iter().take(NAMED).map(|pattern| pattern_in_words(pattern)).collect();
     let more = patterns.len().saturating_sub(NAMED);
@@ -60,7 +59,7 @@ fn pattern_in_words(pattern: &str) -> String {
     pattern.parse().map_or_else(|_| pattern.to_owned(), |kind: EventKind| kind.title().to_owned())
 }
 
-/// What a delivery tells of, in a few words.
+/// Returns the title of the event that a delivery carries.
 pub fn event_title(delivery: &DeliveryView) -> &'static str {
     match &delivery.event {
         None => t!(webhooks.test_event),
@@ -68,7 +67,7 @@ pub fn event_title(delivery: &DeliveryView) -> &'static str {
     }
 }
 
-/// The host that an address leads to, with its port where that is unusual.
+/// Returns the URL's host, with the port if it isn't the scheme's default.
 pub fn host_of(url: &str) -> String {
     let Ok(endpoint) = url.parse::<Endpoint>() else { return url.to_owned() };
     let usual = if endpoint.is_https() { 443 } else { 80 };

@@ -1,4 +1,5 @@
-//! How people prove that it's them at the moment of an act, such as an approval (docs/rules.md, section 7).
+//! Second factors, with which people confirm their identity for an action such as an approval (docs/rules.md, section
+//! 7).
 
 use crate::Timestamp;
 use crate::refusal::Refusal;
@@ -6,7 +7,7 @@ use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
-/// What someone proves it with, besides a password.
+/// A second factor that proves someone's identity in addition to a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -18,7 +19,7 @@ pub enum Factor {
 }
 
 impl Factor {
-    /// The word for it.
+    /// Returns the serialized name.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Passkey => "passkey",
@@ -26,7 +27,7 @@ impl Factor {
         }
     }
 
-    /// What it is called in a person's list: "passkey", "authenticator app".
+    /// Returns the display name: "passkey", "authenticator app".
     pub const fn name(self) -> &'static str {
         match self {
             Self::Passkey => t!(people.passkey),
@@ -42,7 +43,7 @@ impl FromStr for Factor {
     }
 }
 
-/// That someone proved it, and when.
+/// A successful second-factor check, and its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Confirmation {
     pub by: Factor,
@@ -50,18 +51,16 @@ pub struct Confirmation {
 }
 
 impl Confirmation {
-    /// How long it counts.
+    /// The time for which a confirmation stays valid.
     pub const LASTS: TimeDelta = TimeDelta::minutes(5);
 
-    /// Whether it counts at an instant. The clocks of two servers can differ a little, so it can be of later, too.
+    /// Whether the confirmation is valid at `now`. A future timestamp is accepted too, because server clocks can
+    /// differ.
     pub fn counts(&self, now: Timestamp) -> bool {
         (now - self.at).abs() <= Self::LASTS
     }
 
-    /// What confirms an act that must be confirmed.
-    ///
-    /// # Errors
-    /// [`Refusal::StepUpRequired`] if nothing does.
+    /// Returns the factor of a valid confirmation. Fails with [`Refusal::StepUpRequired`] if it's missing or expired.
     pub fn of_act(confirmation: Option<Self>, now: Timestamp) -> Result<Factor, Refusal> {
         confirmation.filter(|given| given.counts(now)).map(|given| given.by).ok_or(Refusal::StepUpRequired)
     }

@@ -1,4 +1,4 @@
-//! What a decision is taken on: everything that is true of one organization at one instant.
+//! A snapshot of one organization's state, which is the input to every decision.
 
 use crate::people::Roster;
 use crate::policy::PolicySet;
@@ -10,23 +10,22 @@ use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
-/// What happens to older pending requests with the same action and target.
+/// The handling of older pending requests with the same action and target.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Superseding {
-    /// They stay open. Approving one needs a confirmation.
+    /// Older requests stay open. Approving one needs a confirmation.
     #[default]
     Mark,
-    /// They are cancelled.
+    /// Older requests are cancelled.
     Cancel,
 }
 
 impl Superseding {
-    /// Both.
     pub const ALL: [Self; 2] = [Self::Mark, Self::Cancel];
 
-    /// The word for it.
+    /// Returns the serialized name.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Mark => "mark",
@@ -45,15 +44,15 @@ impl FromStr for Superseding {
 /// An organization's settings that decisions depend on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// The zone of conditions that name none.
+    /// The default time zone for policy conditions.
     pub timezone: Tz,
-    /// How long a request may wait for its approvals (default 7 days).
+    /// The time that a request can wait for its approvals (default 7 days).
     pub request_ttl: TimeDelta,
-    /// How long an approved request may wait for its claim (default 24 hours).
+    /// The time that an approved request can wait for its claim (default 24 hours).
     pub approval_ttl: TimeDelta,
-    /// What happens to older pending requests with the same action and target.
+    /// The handling of older pending requests with the same action and target.
     pub superseding: Superseding,
-    /// Within which limits break-glass sessions are started.
+    /// The limits for starting break-glass sessions.
     pub break_glass: Limits,
 }
 
@@ -69,14 +68,14 @@ impl Default for Settings {
     }
 }
 
-/// The facts of one organization, read in one transaction.
+/// A snapshot of one organization, read in one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     pub settings: Settings,
     pub roster: Roster,
     pub directory: Directory,
-    /// The templates that can gate (not archived, in their current version) and their bindings.
+    /// The current versions of all unarchived policies, and their bindings.
     pub policies: Shared<PolicySet>,
-    /// The break-glass sessions whose end is not written down yet.
+    /// The break-glass sessions whose end isn't recorded yet.
     pub sessions: Sessions,
 }

@@ -1,8 +1,8 @@
-//! Errors of malformed input: which field, and what is allowed.
+//! Field-level validation errors, and validators for common kinds of input.
 
 use serde::{Deserialize, Serialize};
 
-/// An invalid field. `field` is its path in the JSON (`quorum.minApprovals`), `message` says what is allowed.
+/// An invalid field. `field` is its JSON path (`quorum.minApprovals`), and `message` says what is allowed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct FieldError {
@@ -10,41 +10,39 @@ pub struct FieldError {
     pub message: String,
 }
 
-/// All the fields that cannot be accepted, in the order in which they were found.
+/// All invalid fields, in the order in which they were found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct FieldErrors(pub Vec<FieldError>);
 
 impl FieldErrors {
-    /// The errors of one field.
+    /// Creates a list with a single error.
     pub fn one(field: impl Into<String>, message: impl Into<String>) -> Self {
         let mut errors = Self::default();
         errors.add(field, message);
         errors
     }
 
-    /// Adds an error.
     pub fn add(&mut self, field: impl Into<String>, message: impl Into<String>) {
         self.0.push(FieldError { field: field.into(), message: message.into() });
     }
 
-    /// True when there is nothing to complain of.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The message for a field, if it has one.
+    /// Returns the first error message for `field`, if any.
     pub fn of(&self, field: &str) -> Option<&str> {
         self.0.iter().find(|error| error.field == field).map(|error| error.message.as_str())
     }
 
-    /// `value` when there is no error, the errors otherwise.
+    /// Returns `Ok(value)` if there are no errors, and the errors otherwise.
     pub fn or<T>(self, value: T) -> Result<T, Self> {
         if self.is_empty() { Ok(value) } else { Err(self) }
     }
 }
 
-/// A required single-line text: trimmed, not empty, at most `max` characters, no control characters.
+/// Trims and validates a required single line: at most `max` characters, and no control characters.
 pub fn required_line(errors: &mut FieldErrors, field: &str, text: &str, max: usize) -> String {
     let text = text.trim();
     if text.is_empty() {
@@ -57,8 +55,7 @@ pub fn required_line(errors: &mut FieldErrors, field: &str, text: &str, max: usi
     text.to_owned()
 }
 
-/// An optional text of several lines: trimmed, at most `max` characters, no NUL (which
-/// PostgreSQL cannot store).
+/// Trims and validates optional multi-line text: at most `max` characters, and no NUL, which PostgreSQL can't store.
 pub fn optional_text(errors: &mut FieldErrors, field: &str, text: &str, max: usize) -> String {
     let text = text.trim();
     if text.chars().count() > max {
@@ -69,8 +66,8 @@ pub fn optional_text(errors: &mut FieldErrors, field: &str, text: &str, max: usi
     text.to_owned()
 }
 
-/// A slug: what stands in addresses and in pipelines. Lower-case letters, digits and `-`, `_`, `.`,
-/// starting with a letter or a digit, at most 63 characters.
+/// Trims and validates a slug, as used in URLs and pipelines. A slug has at most 63 lowercase letters, digits, `-`, `_`
+/// and `.`, and starts with a letter or a digit.
 pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = text.trim();
     let allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_' | '.');
@@ -83,7 +80,7 @@ pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     text.to_owned()
 }
 
-/// For how many hours a secret stays valid beside the one that follows it: 0 to 168, 24 when absent.
+/// Validates the hours for which a rotated secret stays valid next to its replacement: 0 to 168, default 24.
 pub fn check_hours(errors: &mut FieldErrors, field: &str, hours: Option<u32>) -> u32 {
     let hours = hours.unwrap_or(24);
     if hours > 168 {

@@ -1,4 +1,4 @@
-//! A node of a verdict: what was looked at, whether it holds, and because of what.
+//! The tree of checks that explains a verdict.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,20 +28,23 @@ pub enum Rule {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Finding {
     pub rule: Rule,
+    /// Whether the check passed.
     pub holds: bool,
+    /// A description of the result.
     pub says: String,
+    /// The nested checks that explain the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(no_recursion))]
     pub because: Vec<Finding>,
 }
 
 impl Finding {
-    /// A leaf.
+    /// Creates a finding without nested findings.
     pub fn new(rule: Rule, holds: bool, says: impl Into<String>) -> Self {
         Self { rule, holds, says: says.into(), because: Vec::new() }
     }
 
-    /// The same with its reasons.
+    /// Appends nested findings that explain this one.
     #[must_use]
     pub fn because(mut self, reasons: impl IntoIterator<Item = Self>) -> Self {
         self.because.extend(reasons);

@@ -1,4 +1,4 @@
-//! The gate: what happens to a request when it is opened (docs/rules.md, section 6).
+//! The gate, which decides whether a new request is allowed, pending, bypassed or blocked (docs/rules.md, section 6).
 
 use crate::Timestamp;
 use crate::action::Action;
@@ -11,7 +11,7 @@ use crate::resources::Target;
 use crate::sessions::Session;
 use serde::{Deserialize, Serialize};
 
-/// What a new request gets.
+/// The decision for a new request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -27,7 +27,7 @@ pub enum Gate {
 }
 
 impl Gate {
-    /// The word for it.
+    /// Returns the serialized name.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Allowed => "allowed",
@@ -38,38 +38,37 @@ impl Gate {
     }
 }
 
-/// What the gate decided, and why.
+/// The gate's decision, with its reasons.
 #[derive(Clone, Debug)]
 pub struct GateDecision {
     pub gate: Gate,
     /// The policies that apply, enforced and observed.
     pub matched: Vec<Matched>,
-    /// All at once, when blocked.
+    /// All violations, if the request is blocked.
     pub violations: Vec<Violation>,
-    /// What lets it through, when bypassed.
+    /// The break-glass session that lets the request through, if it's bypassed.
     pub bypass: Option<Bypass>,
-    /// For every policy, matched or not, why.
+    /// The reasons why each policy did or didn't match.
     pub findings: Vec<Finding>,
 }
 
-/// A break-glass session that bypasses what stands in the way.
+/// A break-glass session that bypasses enforced policies and freezes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bypass {
     pub session: Session,
-    /// The freezes that it bypasses, beside the enforced policies.
+    /// The freezes that the session bypasses, in addition to the enforced policies.
     pub freezes: Vec<Violation>,
 }
 
-/// Decides what happens when an action on a target is asked for by somebody with this reason at this
-/// instant.
+/// Decides the gate for a request by `by` for an action on one target.
 pub fn decide(facts: &Facts, by: &Actor, action: Action, target: &Target, reason: &str, at: Timestamp) -> GateDecision {
     decide_over(facts, by, action, &[*target], reason, at)
 }
 
-/// The same for an action that touches several targets at once.
+/// Like [`decide`], for an action that affects several targets at once.
 ///
-/// A break-glass session bypasses approvals and freezes and nothing else: a reason that a policy
-/// requires is required of its holder, too. Where nothing is in the way, nothing is bypassed.
+/// A break-glass session bypasses only approvals and freezes, so its holder must still give a reason if a policy
+/// requires one. A request that needs no approval and hits no freeze doesn't count as bypassed.
 pub fn decide_over(
     facts: &Facts,
     by: &Actor,
@@ -100,7 +99,7 @@ pub fn decide_over(
     GateDecision { gate, matched: resolution.matched, violations, bypass, findings: resolution.findings }
 }
 
-/// The policies among these that require a reason, where none is given.
+/// Returns a violation for each policy that requires a reason, if `reason` is blank.
 pub(crate) fn reasons_required(enforced: &[&Matched], reason: &str) -> Vec<Violation> {
     if !reason.trim().is_empty() {
         return Vec::new();
@@ -109,18 +108,18 @@ pub(crate) fn reasons_required(enforced: &[&Matched], reason: &str) -> Vec<Viola
     requiring.map(|matched| Violation::reason_required(&matched.policy)).collect()
 }
 
-/// What is known of who started the job that opens a request.
+/// The available information about who started the job that opens a request.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct JobStarter<'a> {
-    /// Whether it's a member.
+    /// Whether the starter is a known member.
     pub is_known: bool,
-    /// Whether an ID token names them.
+    /// Whether an ID token identifies the starter.
     pub is_proved: bool,
     /// The name that the caller gave.
     pub told: Option<&'a str>,
 }
 
-/// The policies among these that block a job because of what isn't known of who started it.
+/// Returns a violation for each policy that blocks the job because its starter is unknown or unverified.
 pub(crate) fn known_triggers_required<'a>(
     enforced: impl Iterator<Item = &'a Matched>,
     by_service_account: bool,
@@ -139,14 +138,14 @@ pub(crate) fn known_triggers_required<'a>(
     enforced.filter_map(violation).collect()
 }
 
-/// The freezes that stand in the way of an action on these targets, as it is defined now.
+/// Returns the freezes that block an action on these targets, according to the action's current definition.
 fn freezes(facts: &Facts, action: Action, targets: &[Target]) -> Vec<Violation> {
     let definition = facts.directory.actions().definition(action);
     let blocked = definition.is_none_or(|definition| definition.blocked_by_freeze);
     if blocked { freezes_since(Timestamp::MIN_UTC, facts, targets) } else { Vec::new() }
 }
 
-/// The freezes of these targets that did not begin before an instant.
+/// Returns the freezes of these targets that began at or after `since`.
 pub(crate) fn freezes_since(since: Timestamp, facts: &Facts, targets: &[Target]) -> Vec<Violation> {
     let frozen = targets.iter().filter_map(|target| facts.directory.freeze(target));
     let recent = frozen.filter(|(_, freeze)| freeze.at >= since);

@@ -1,5 +1,5 @@
-//! Identifiers: one newtype for each kind of thing, so that none is taken for another.
-//! They are parsed here and never minted here: new ones are passed in.
+//! A newtype for each kind of ID, so they can't be mixed up. This crate parses IDs but never generates them. Callers
+//! pass in new ones.
 
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -15,7 +15,7 @@ macro_rules! ids {
         #[serde(transparent)]
         pub struct $name(pub Uuid);
 
-        // The order of their bytes, which is faster to find as numbers.
+        // Same order as the bytes, but faster to compare as integers.
         impl Ord for $name {
             #[inline]
             fn cmp(&self, other: &Self) -> Ordering { self.0.as_u128().cmp(&other.0.as_u128()) }
@@ -46,9 +46,9 @@ macro_rules! ids {
 }
 
 ids! {
-    /// The tenant.
+    /// An organization, which is the tenant.
     OrganizationId,
-    /// A login identity: an email address and a password, member of any number of organizations.
+    /// A login: an email address and a password. A login can belong to any number of organizations.
     LoginId,
     /// A person in one organization.
     MemberId,
@@ -56,7 +56,7 @@ ids! {
     OrgRoleId,
     /// A named set of members.
     TeamId,
-    /// One member's approvals in the hands of another.
+    /// A delegation of one member's approvals to another member.
     DelegationId,
     /// A project.
     ProjectId,
@@ -64,37 +64,37 @@ ids! {
     EnvironmentId,
     /// A cluster.
     ClusterId,
-    /// An approval policy template, through all its versions.
+    /// An approval policy template, across all its versions.
     TemplateId,
-    /// The attachment of a template to one resource.
+    /// The binding of a template to one resource.
     BindingId,
     /// A request.
     RequestId,
-    /// The one-time taking of an approved request.
+    /// The one-time claim of an approved request.
     ClaimId,
     /// An entry of the audit log.
     EventId,
     /// A break-glass session.
     BreakGlassSessionId,
-    /// What one member is told of one request.
+    /// A notification to one member about one request.
     NotificationId,
-    /// Something that the review of a break-glass session asks for.
+    /// A follow-up task from the review of a break-glass session.
     FollowUpId,
     /// An API token.
     TokenId,
     /// An invitation to join an organization.
     InvitationId,
-    /// An address that events are sent to.
+    /// A webhook that receives events.
     WebhookId,
-    /// One event on its way to one webhook.
+    /// The delivery of one event to one webhook.
     DeliveryId,
-    /// A webhook that carries requests out.
+    /// A webhook that runs approved requests.
     ExecutorId,
-    /// One request in the hands of its executor.
+    /// One run of a request by its executor.
     ExecutionId,
 }
 
-/// The id and name of something.
+/// A reference to an object, with its ID and name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Ref {
@@ -103,7 +103,6 @@ pub struct Ref {
 }
 
 impl Ref {
-    /// A reference.
     pub fn new(id: Uuid, name: impl Into<String>) -> Self {
         Self { id, name: name.into() }
     }

@@ -1,25 +1,24 @@
-//! Labels of environments and clusters, such as `tier: critical`. Conditions of policies ask for them.
+//! Labels of environments and clusters, such as `tier: critical`, which policy conditions can match.
 //!
-//! Labels are stored as they were written. Keys and values are names, so capitals make no difference when they are
-//! compared.
+//! Labels are stored as entered. Keys and values are compared like names, ignoring case.
 
 use crate::fields::FieldErrors;
 use crate::names;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The value of each key.
+/// Label values by key.
 pub type Labels = BTreeMap<String, String>;
 
-/// How many labels an environment or a cluster can have.
+/// The maximum number of labels on an environment or a cluster.
 pub const MOST: usize = 20;
 
-/// How many characters a key can have, and a value.
+/// The maximum length of a key or a value.
 const LONGEST: usize = 63;
 
-/// What can't be part of a value, since it ends one where several labels stand on a line.
+/// The characters that a value can't contain, because they separate labels on a line.
 const SIGNS: [char; 4] = [',', ';', ':', '='];
 
-/// A key without spaces around it, or why it can't be one.
+/// Trims and validates a label key.
 pub fn key(text: &str) -> Result<String, String> {
     let key = text.trim();
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.' | '/');
@@ -29,7 +28,7 @@ pub fn key(text: &str) -> Result<String, String> {
     Ok(key.to_owned())
 }
 
-/// A value without spaces around it, or why it can't be one of this key.
+/// Trims and validates the value for `key`.
 pub fn value(key: &str, text: &str) -> Result<String, String> {
     let value = text.trim();
     if value.is_empty() {
@@ -43,7 +42,7 @@ pub fn value(key: &str, text: &str) -> Result<String, String> {
     }
 }
 
-/// Labels as they are stored, with an error for each that can't be accepted.
+/// Returns the labels normalized for storage, and adds an error for each invalid one.
 pub fn checked(errors: &mut FieldErrors, field: &str, labels: &Labels) -> Labels {
     if labels.len() > MOST {
         errors.add(field, t!(resources.too_many_labels, max = MOST));
@@ -65,8 +64,8 @@ pub fn checked(errors: &mut FieldErrors, field: &str, labels: &Labels) -> Labels
     checked
 }
 
-/// The values of each key in a text: `tier: critical` or `tier=critical`, one label a line or with commas between them.
-/// More values of a key follow after commas. What is no label stands there as a key without a value.
+/// Parses `tier: critical` or `tier=critical` labels, separated by line breaks or commas, into the values of each key.
+/// A key can have several comma-separated values. Text that isn't a label becomes a key without a value.
 pub fn typed(text: &str) -> BTreeMap<String, BTreeSet<String>> {
     let mut all: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for line in text.lines() {
@@ -88,20 +87,20 @@ pub fn typed(text: &str) -> BTreeMap<String, BTreeSet<String>> {
     all
 }
 
-/// The labels of an environment or a cluster in a text, as [`typed`] reads it. A key with several values keeps all of
-/// them, so that [`checked`] refuses it.
+/// Parses the labels of an environment or a cluster with [`parse_multi_valued`]. Several values for one key are joined,
+/// so that [`validate`] rejects them.
 pub fn typed_labels(text: &str) -> Labels {
     let joined = |values: BTreeSet<String>| values.into_iter().collect::<Vec<_>>().join(", ");
     typed(text).into_iter().map(|(key, values)| (key, joined(values))).collect()
 }
 
-/// Labels as texts: "tier: critical".
+/// Formats each label as "tier: critical".
 pub fn texts(labels: &Labels) -> Vec<String> {
     labels.iter().map(|(key, value)| format!("{key}: {value}")).collect()
 }
 
-/// What was done to labels: "changed the label tier from standard to critical; removed the label team: payments". `None`
-/// where nothing was.
+/// Describes the differences: "changed the label tier from standard to critical; removed the label team: payments".
+/// Returns `None` if nothing changed.
 pub fn changes(before: &Labels, after: &Labels) -> Option<String> {
     let set = after.iter().filter_map(|(key, value)| match before.get(key) {
         Some(old) if old == value => None,
@@ -114,18 +113,18 @@ pub fn changes(before: &Labels, after: &Labels) -> Option<String> {
     (!changes.is_empty()).then(|| changes.join("; "))
 }
 
-/// The labels that conditions see at a target.
+/// The effective labels of a target, against which conditions are matched.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LabelsAt<'a>(BTreeMap<String, &'a str>);
 
 impl<'a> LabelsAt<'a> {
-    /// All of these. Where two have the same key, the later one counts.
+    /// Merges several sets of labels. For a duplicate key, the later set wins.
     pub fn of(labels: impl IntoIterator<Item = &'a Labels>) -> Self {
         let all = labels.into_iter().flatten();
         Self(all.map(|(key, value)| (names::key(key), value.as_str())).collect())
     }
 
-    /// The value of a key, however that is spelled.
+    /// Returns the value for `key`, ignoring case.
     pub fn value(&self, key: &str) -> Option<&'a str> {
         if self.0.is_empty() { None } else { self.0.get(&names::key(key)).copied() }
     }

@@ -1,35 +1,35 @@
-//! Capitals, small letters and accents.
+//! Unicode case conversion and normalization.
 //!
-//! The rules also run in the browser, which has the tables of Unicode. So the wasm goes without them, and stays small.
+//! In the browser, these functions call JavaScript's, which keeps the Unicode tables out of the wasm.
 
-/// The text in small letters.
+/// Converts the text to lowercase.
 pub fn lower(text: &str) -> String {
     if text.is_ascii() { text.to_ascii_lowercase() } else { unicode::lower(text) }
 }
 
-/// The text in capitals.
+/// Converts the text to uppercase.
 pub fn upper(text: &str) -> String {
     if text.is_ascii() { text.to_ascii_uppercase() } else { unicode::upper(text) }
 }
 
-/// The text with a capital first letter.
+/// Capitalizes the first letter.
 pub fn capital(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().map(|first| upper(first.encode_utf8(&mut [0; 4]))).unwrap_or_default();
     first + letters.as_str()
 }
 
-/// The text in Unicode's form NFC: each letter and its accents are one character, if there is one.
+/// Normalizes to NFC, which combines a letter and its accents into one character if possible.
 pub fn composed(text: &str) -> String {
     if text.is_ascii() { text.to_owned() } else { unicode::composed(text) }
 }
 
-/// The text in Unicode's form NFD: each accent is a character of its own.
+/// Normalizes to NFD, in which each accent is a separate character.
 pub fn decomposed(text: &str) -> String {
     if text.is_ascii() { text.to_owned() } else { unicode::decomposed(text) }
 }
 
-/// The text without its accents.
+/// Removes accents.
 pub fn unaccented(text: &str) -> String {
     if text.is_ascii() { text.to_owned() } else { unicode::without_marks(&unicode::decomposed(text)) }
 }

@@ -1,29 +1,29 @@
-//! Text that machines send: reasons from commit messages, results from logs.
+//! Sanitizes text that programs send, such as reasons from commit messages and results from logs.
 //!
-//! No one is there to mend it, so it is never refused: what cannot be stored is replaced, and what is too long is
-//! shortened, both visibly.
+//! No person is there to fix such text, so it's never rejected. Unstorable characters are replaced and overlong text is
+//! truncated, both visibly.
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
-/// The longest reason, comment or detail, in characters.
+/// The maximum length of a reason, comment or result detail.
 pub const TEXT_MOST: usize = 10_000;
 
-/// What is kept of a text that is too long.
+/// The part of an overlong text that truncation keeps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keep {
-    /// Of a reason: a commit message begins with what matters.
+    /// For reasons, because a commit message starts with the important part.
     Beginning,
-    /// Of a result: a log ends with what went wrong.
+    /// For results, because a log ends with the error.
     BothEnds,
 }
 
-/// The characters that the mark of what is missing takes at most.
+/// The space reserved for the truncation marker.
 const MARK_MOST: usize = 60;
 
-/// The text as it is stored: at most [`TEXT_MOST`] characters, with a mark that says how many are missing, and with
-/// U+FFFD for NUL, which PostgreSQL cannot hold.
+/// Prepares text for storage. Truncates it to [`MAX_TEXT_CHARS`], with a marker that gives the number of omitted
+/// characters. Replaces NUL, which PostgreSQL can't store, with U+FFFD.
 pub fn storable(text: &str, keep: Keep) -> String {
     let stored = text.replace('\0', "\u{fffd}");
     let text = stored.trim();
@@ -45,38 +45,29 @@ pub fn storable(text: &str, keep: Keep) -> String {
     }
 }
 
-/// Reads a reason from JSON. For `deserialize_with`.
-///
-/// # Errors
-/// It is no text.
+/// Deserializes and sanitizes a reason from a JSON string. For `deserialize_with`.
 pub fn reason<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     Ok(storable(&text(deserializer)?, Keep::Beginning))
 }
 
-/// Reads a reason from a query string. For `deserialize_with`.
-///
-/// # Errors
-/// It is no text.
+/// Deserializes and sanitizes a reason from a query string. For `deserialize_with`.
 pub fn reason_in_query<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     Ok(storable(&String::deserialize(deserializer)?, Keep::Beginning))
 }
 
-/// Reads a result from JSON. For `deserialize_with`.
-///
-/// # Errors
-/// It is no text.
+/// Deserializes and sanitizes a result from a JSON string. For `deserialize_with`.
 pub fn result<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     Ok(storable(&text(deserializer)?, Keep::BothEnds))
 }
 
-/// A JSON string, also where a program cut it within a character.
+/// Deserializes a JSON string, even if the sender cut it in the middle of a surrogate pair.
 fn text<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     let raw = Box::<RawValue>::deserialize(deserializer)?;
     let read = serde_json::from_str(raw.get()).or_else(|_| serde_json::from_str(&without_halves(raw.get())));
     read.map_err(D::Error::custom)
 }
 
-/// A JSON string with U+FFFD in place of each half of a surrogate pair that stands alone.
+/// Replaces each lone surrogate escape in a JSON string with U+FFFD.
 fn without_halves(string: &str) -> String {
     let unit = |escape: &str| {
         let digits = escape.strip_prefix("\\u")?.get(..4)?;

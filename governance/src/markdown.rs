@@ -1,14 +1,14 @@
-//! What people write, as mail and chat show it: comments are Markdown, reasons and results are text.
+//! Converts user text to plain text for email and chat. Comments are Markdown, while reasons and results aren't.
 
 use crate::terminal::{settled, uncoloured};
 use pulldown_cmark::{CowStr, Event, LinkType, Options, Parser, Tag, TagEnd};
 
-/// How deep lists are shown within each other; what is deeper stands as deep as this.
+/// The maximum indentation level of nested lists. Deeper lists are shown at this level.
 const DEPTH_MOST: usize = 8;
 
-/// A text that is no Markdown, such as the reason or the result of a request, which programs write, too. Every character
-/// stands as it was written; colours of a terminal are left out, of a progress the last state is told, and there are no
-/// empty lines before and no space behind it.
+/// Cleans up text that isn't Markdown, such as a request's reason or result, which programs can write too. Removes
+/// terminal colors, leading blank lines and trailing whitespace, and keeps only the final state of progress lines. All
+/// other characters stay unchanged.
 pub fn plain(text: &str) -> String {
     let text = settled(text);
     let text = uncoloured(&text);
@@ -17,9 +17,9 @@ pub fn plain(text: &str) -> String {
     text[start..].trim_end().to_owned()
 }
 
-/// The words without the marks, on the lines on which they were written. Lists keep their bullets and numbers, code its
-/// indentation; a link says behind its words where it leads. What only looks like a mark, definitions of links, HTML, and a
-/// text of marks alone stay as they are.
+/// Removes Markdown formatting and preserves line breaks. Lists keep their bullets and numbers, code keeps its
+/// indentation, and a link's URL follows its text. Link definitions, HTML, characters that only look like formatting,
+/// and text that consists only of formatting stay unchanged.
 pub fn words(text: &str) -> String {
     let text = &with_definitions(text.replace("\r\n", "\n"));
     let mut page = Page { written: text, words: String::new(), lists: Vec::new(), links: Vec::new(), marker: false };
@@ -42,8 +42,8 @@ pub fn words(text: &str) -> String {
     if words.is_empty() { text.trim().to_owned() } else { words.to_owned() }
 }
 
-/// The text with definitions of links (`[name]: address`) as words: a page shows nothing of them, but people write
-/// `[hotfix]: checkout` and mean it.
+/// Escapes link definitions (`[name]: url`) so they're rendered as text. Markdown hides them, but people write
+/// `[hotfix]: checkout` and expect to see it.
 fn with_definitions(mut text: String) -> String {
     let parser = Parser::new_ext(&text, Options::empty());
     let mut starts: Vec<usize> = parser.reference_definitions().iter().map(|(_, found)| found.span.start).collect();
@@ -57,15 +57,15 @@ fn with_definitions(mut text: String) -> String {
     text
 }
 
-/// What was read so far.
+/// Builds plain text from Markdown parser events.
 struct Page<'a> {
     written: &'a str,
     words: String,
-    /// The lists that are open, each with its next number if it has numbers.
+    /// The open lists, each with its next number if it's an ordered list.
     lists: Vec<Option<u64>>,
-    /// The links that are open: where their words begin, and the address.
+    /// The open links: the output offset at which the link text starts, and the URL.
     links: Vec<(usize, CowStr<'a>)>,
-    /// Whether a bullet was just written: what comes next stands beside it.
+    /// Whether a list marker was just written, so the next block stays on the same line.
     marker: bool,
 }
 
@@ -108,7 +108,7 @@ impl<'a> Page<'a> {
         }
     }
 
-    /// Begins a block on a line of its own, after an empty one where one was written.
+    /// Starts a block on a new line, preceded by a blank line if the source has one.
     fn block(&mut self, at: usize) {
         if std::mem::take(&mut self.marker) || self.words.is_empty() {
             return;

@@ -1,7 +1,7 @@
-//! What was worked out about policies, so that it is worked out once for each roster.
+//! Caches of policy analyses, so each is computed once per roster.
 //!
-//! A roster keeps it, and what is decided about policies needs the roster. So a policy is a value of any type here: it is
-//! told from others by its id and version, and compared.
+//! The roster owns these caches, and the policy code depends on the roster. To avoid a cycle, a policy is stored here
+//! as a type-erased value, which is looked up by ID and version and then compared for equality.
 
 use crate::ids::{MemberId, OrgRoleId, TeamId, TemplateId};
 use crate::requesters::Requesters;
@@ -10,30 +10,30 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-/// How much is remembered at once.
+/// The capacity of [`OutlookCache`], which is cleared when full.
 const MOST: usize = 2_000;
 
-/// What is asked about a policy in a version.
+/// A policy's ID and version, and the query about that version.
 pub(crate) type Question = (TemplateId, u32, Asked);
 
-/// What is asked.
+/// A query about whether a policy can be satisfied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Asked {
-    /// Why nobody could finish a request, be it by this member or in general.
+    /// The reasons why no one could approve a request, either by these requesters or in general.
     Reasons(Requesters),
-    /// Whose requests would wait in vain.
+    /// The descriptions of the requesters whose requests could never be approved.
     InVain,
 }
 
-/// Answers in words.
+/// A cache of messages that explain why a policy can't be satisfied.
 #[derive(Default)]
 pub(crate) struct Memo(Mutex<Answers>);
 
-/// Each with the policy that it was worked out on.
+/// The cached messages, each with the policy that they were computed for.
 type Answers = BTreeMap<Question, (Box<dyn Any + Send>, Arc<[String]>)>;
 
 impl Memo {
-    /// The answer from before, or else the one that is worked out now.
+    /// Returns the cached messages, or computes and caches them.
     pub(crate) fn recall<P: Any + Clone + PartialEq + Send>(
         &self,
         question: Question,
@@ -41,7 +41,7 @@ impl Memo {
         work: impl FnOnce() -> Vec<String>,
     ) -> Arc<[String]> {
         let known = |all: &Answers| {
-            // A draft bears the same number as what it will replace.
+            // Compare the contents too, because a draft has the same version number as the policy that it will replace.
             all.get(&question)
                 .filter(|(known, _)| known.downcast_ref::<P>() == Some(policy))
                 .map(|(_, answer)| answer.clone())
@@ -59,42 +59,41 @@ impl Memo {
     }
 }
 
-/// A member as far as policies tell them from others.
+/// The attributes of a member that matter to a set of policies.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Peer {
-    /// Their teams: those that one of the policies names, or all where approvals have to come from different teams.
+    /// The member's teams that a policy names, or all their teams if approvals must come from distinct teams.
     pub teams: BTreeSet<TeamId>,
-    /// Their roles that one of the policies names.
+    /// The member's roles that a policy names.
     pub roles: BTreeSet<OrgRoleId>,
-    /// Whether they may review requests.
     pub reviews: bool,
-    /// Who it is, where one of the policies names them.
+    /// The member's ID, if a policy names them.
     pub named: Option<MemberId>,
     pub is_requester: bool,
 }
 
-/// All that decides whether a request needs someone's approval.
+/// All inputs that determine whether a request needs a given member's approval.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Situation {
-    /// The policies in their versions, in order.
+    /// The policies' IDs and versions, sorted.
     pub policies: Vec<(TemplateId, u32)>,
-    /// Those who approved, in order.
+    /// The members who have approved, sorted.
     pub approved: Vec<Peer>,
-    /// Whose approval is in question.
+    /// The member whose approval is being checked.
     pub member: Peer,
-    /// Who would give it, where that is their delegate.
+    /// The delegate who would approve for the member, if any.
     pub delegate: Option<Peer>,
 }
 
-/// How many situations are remembered at once.
+/// The capacity of [`ApprovalNeedCache`], which is cleared when full.
 const SITUATIONS: usize = 20_000;
 
-/// Whether requests in the same situation need someone's approval.
+/// Caches whether a request needs a member's approval, across requests with the same inputs.
 #[derive(Default)]
 pub(crate) struct Situations(Mutex<BTreeMap<Situation, bool>>);
 
 impl Situations {
-    /// The answer from before, or else the one that is worked out now.
+    /// Returns the cached result, or computes and caches it.
     pub(crate) fn recall(&self, situation: Situation, work: impl FnOnce() -> bool) -> bool {
         if let Some(answer) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&situation) {
             return *answer;
@@ -109,15 +108,15 @@ impl Situations {
     }
 }
 
-/// How many answers of [`Recent`] are remembered. Each can name every member.
+/// The capacity of [`RecentResults`]. Small, because each result can list every member.
 const RECENT: usize = 128;
 
-/// The answers that were worked out last, of any type, each with its question.
+/// A cache of the most recently computed results of any type, each with its key.
 #[derive(Default)]
 pub(crate) struct Recent(Mutex<VecDeque<Box<dyn Any + Send>>>);
 
 impl Recent {
-    /// The answer from before, or else the one that is worked out now.
+    /// Returns the cached result, or computes and caches it.
     pub(crate) fn recall<Q, A>(&self, question: Q, work: impl FnOnce(&Q) -> A) -> A
     where
         Q: Any + PartialEq + Send,
@@ -137,8 +136,7 @@ impl Recent {
     }
 }
 
-/// All that a roster remembers. It says nothing of its own: rosters are equal whatever is remembered, and a copy that is changed
-/// begins anew.
+/// All caches of a roster. They don't affect equality, and a clone starts empty, so it can be changed safely.
 #[derive(Default)]
 pub(crate) struct Memos {
     pub outlooks: Memo,

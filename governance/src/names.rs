@@ -1,40 +1,40 @@
-//! When two spellings are one name, and how names are sorted.
+//! Compares, searches and sorts names.
 //!
-//! A name can be typed in several ways that look alike: `é` as one character or as two, a no-break space, capitals.
-//! Names are stored as they were typed and compared here, so that every part of Countersign gives the same answer.
+//! A name can be typed in several ways that look alike: `é` as one character or two, with a no-break space, or in
+//! another case. Names are stored as typed and always compared here, so every part of Countersign agrees.
 
 use crate::letters::{capital, composed, decomposed, lower, unaccented, upper};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
-/// The form in which names are compared: NFC, one plain space between words, no difference of case.
+/// Returns the comparison key of a name: NFC, case-folded, with one plain space between words.
 ///
-/// The Turkish `İ`, `I`, `ı` and `i` are one letter here, because capitals do not tell which of them was meant.
+/// The Turkish `İ`, `I`, `ı` and `i` count as one letter, because case conversion can't tell which was meant.
 pub fn key(name: &str) -> String {
     let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
     if name.is_ascii() {
         return name.to_ascii_lowercase();
     }
-    // Upper case first: it makes one of letters that have only one capital, such as `ß` and `ss`.
+    // Uppercase first, to merge spellings that share an uppercase form, such as `ß` and `ss`.
     composed(&lower(&upper(&composed(&name))).replace("i\u{307}", "i"))
 }
 
-/// The form in which a search looks for a part of a text: a [`key`] in which the final sigma (ς) is σ, so that the
-/// start of a Greek word is found.
+/// Returns the key for substring searches: a [`key`] with the final sigma (ς) replaced by σ, so the prefix of a Greek
+/// word matches.
 pub fn search_key(text: &str) -> String {
     let key = key(text);
     if key.is_ascii() { key } else { key.replace('ς', "σ") }
 }
 
-/// What names are sorted by for people: capitals and accents don't count, so "Équipe" comes between "Data" and "Finance".
-/// The order is the same for every language.
+/// Returns the sort key for display. It ignores case and accents, so "Équipe" comes between "Data" and "Finance". The
+/// order is the same for every language.
 pub fn sort_key(name: &str) -> String {
     if name.is_ascii() {
         return name.to_ascii_lowercase();
     }
     let mut plain = String::with_capacity(name.len());
     for letter in unaccented(&key(name)).chars() {
-        // Unicode doesn't take these apart.
+        // Unicode doesn't decompose these letters.
         match letter {
             'æ' => plain.push_str("ae"),
             'œ' => plain.push_str("oe"),
@@ -54,7 +54,7 @@ pub fn same(one: &str, other: &str) -> bool {
     one == other || has_key(one, &key(other))
 }
 
-/// Whether a name has this [`key`]. Plain names are compared without making theirs, so one can be held against many.
+/// Whether a name has this [`key`]. Doesn't allocate for ASCII names, so checking one key against many names is cheap.
 pub fn has_key(name: &str, key: &str) -> bool {
     if !name.is_ascii() {
         return self::key(name) == key;
@@ -63,8 +63,8 @@ pub fn has_key(name: &str, key: &str) -> bool {
     spaced.skip(1).map(|byte| byte.to_ascii_lowercase()).eq(key.bytes())
 }
 
-/// The things that a text names: those with exactly this name, or else all with the same one. `names` gives the names
-/// of a thing.
+/// Returns the items whose name equals `text` exactly, or else all whose name has the same [`key`]. `names` returns an
+/// item's names.
 pub fn find<'a, T, N>(things: impl Iterator<Item = &'a T> + Clone, text: &str, names: impl Fn(&'a T) -> N) -> Vec<&'a T>
 where
     N: IntoIterator<Item = &'a str>,
@@ -78,11 +78,11 @@ where
     things.filter(|&thing| names(thing).into_iter().any(|name| has_key(name, &key))).collect()
 }
 
-/// Things by their names, where many texts are looked up.
+/// An index of items by name, for repeated lookups.
 pub struct Index<'a, T>(BTreeMap<String, Vec<(&'a str, &'a T)>>);
 
 impl<'a, T> Index<'a, T> {
-    /// Of these things, each with one name.
+    /// Indexes items that have one name each.
     pub fn new(things: &'a [T], name: impl Fn(&'a T) -> &'a str) -> Self {
         let mut all: BTreeMap<String, Vec<(&str, &T)>> = BTreeMap::new();
         for thing in things {
@@ -91,7 +91,7 @@ impl<'a, T> Index<'a, T> {
         Self(all)
     }
 
-    /// What [`find`] finds, without a look at each thing.
+    /// Returns the same items as [`find`], without scanning.
     pub fn find(&self, text: &str) -> Vec<&'a T> {
         let text = text.trim();
         let same = self.0.get(&key(text)).map(Vec::as_slice).unwrap_or_default();
@@ -100,7 +100,7 @@ impl<'a, T> Index<'a, T> {
     }
 }
 
-/// The only thing that was found; none where there are several.
+/// Returns the match if there's exactly one.
 pub fn only<'a, T>(found: &[&'a T]) -> Option<&'a T> {
     match found {
         [one] => Some(one),
@@ -108,27 +108,28 @@ pub fn only<'a, T>(found: &[&'a T]) -> Option<&'a T> {
     }
 }
 
-/// The thing that an entry of a file means among those found: one with exactly this name, or else the only one. Several
-/// with exactly one name are an error where they are declared.
+/// Picks the match that an entry in a file refers to: one with exactly this name, or else the only one. Exact
+/// duplicates are reported separately, at their declaration.
 pub fn declared<'a, T>(found: &[&'a T], text: &str, name: impl Fn(&'a T) -> &'a str) -> Option<&'a T> {
     let exact = found.first().copied().filter(|thing| name(thing) == text.trim());
     exact.or_else(|| only(found))
 }
 
-/// That a text names several things of a kind (`teams`), each with its name and id.
+/// Returns the error message for a name that matches several items of a kind (`teams`), listing their names and IDs.
 pub fn ambiguous(kind: &str, text: &str, found: &[(&str, String)]) -> String {
     let each = found.iter().map(|(name, id)| format!("{name} ({id})")).collect::<Vec<_>>().join(", ");
     t!(fields.ambiguous_name, text, count = found.len(), kind, matches = each)
 }
 
-/// The spellings in which a database that compares letter by letter may hold a text: composed and decomposed, and
-/// because some lower only the letters of ASCII, in small letters, in capitals and with a capital first.
+/// Returns the spellings to search for in a database that compares character by character. These are the composed and
+/// decomposed forms in lowercase, uppercase and capitalized, because some databases only fold the case of ASCII
+/// letters.
 pub fn spellings(text: &str) -> BTreeSet<String> {
     if text.is_ascii() {
         return BTreeSet::from([text.to_owned()]);
     }
     let small = lower(text);
-    // The text can end inside a Greek word, which has no final sigma there.
+    // The text can end in the middle of a Greek word, which has no final sigma at that position.
     let unfinished = small.replace('ς', "σ");
     let cases = [text.to_owned(), upper(text), capital(&small), small, capital(&unfinished), unfinished];
     cases.iter().flat_map(|text| [text.clone(), composed(text), decomposed(text)]).collect()

@@ -1,12 +1,12 @@
-//! The name that someone probably meant by one that doesn't exist.
+//! "Did you mean" suggestions for unknown names.
 
 use crate::letters::unaccented;
 use crate::names;
 use strsim::generic_levenshtein;
 
-/// The known name that is closest to a text. `None` where nothing is close enough to be meant.
+/// Returns the known name that's closest to `text`, or `None` if none is close enough.
 ///
-/// Accents and capitals don't count, and a name can have another end: "prod" is close to "production".
+/// Ignores accents and case, and accepts a shared prefix: "prod" is close to "production".
 pub fn nearest<'a>(text: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let wanted = letters(text);
     let most = (wanted.len() / 3).max(1);
@@ -21,7 +21,7 @@ pub fn nearest<'a>(text: &str, known: impl IntoIterator<Item = &'a str>) -> Opti
     known.into_iter().filter_map(score).min().map(|(.., name)| name)
 }
 
-/// Shorter beginnings of names mean nothing.
+/// The shortest shared prefix that counts as a match.
 const SHORTEST: usize = 3;
 
 fn letters(name: &str) -> Vec<char> {

@@ -1,5 +1,5 @@
-//! Schemas of the wire types that are written as texts of a form of their own, and of those whose keys a
-//! derive cannot see.
+//! Handwritten OpenAPI schemas for types that serialize as specially formatted strings, or whose keys a derive can't
+//! see.
 
 use crate::action::Action;
 use crate::event::EventKind;
@@ -19,7 +19,7 @@ fn schema(object: impl Into<Object>) -> RefOr<Schema> {
     RefOr::T(Schema::Object(object.into()))
 }
 
-/// Describes types by their stable keys.
+/// Implements string enum schemas that list each type's stable keys.
 macro_rules! keyed {
     ($($name:ident of $all:expr, $says:literal;)+) => { $(
         impl PartialSchema for $name {

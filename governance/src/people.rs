@@ -1,4 +1,4 @@
-//! Who is who: members, teams, org roles and their permissions (docs/rules.md, section 11), as facts.
+//! The roster: an organization's members, teams, org roles and permissions (docs/rules.md, section 11).
 
 mod accounts;
 mod delegation;
@@ -23,7 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The role that holds every permission and whose last holder can't be removed.
 pub const OWNER: &str = "owner";
 
-/// The built-in org roles of a new organization with their permissions.
+/// Returns the built-in org roles of a new organization, with their permissions.
 pub fn built_in_roles() -> [(&'static str, BTreeSet<Permission>); 4] {
     let all: BTreeSet<Permission> = Permission::ALL.iter().copied().collect();
     let mut admin = all.clone();
@@ -58,18 +58,18 @@ pub struct Team {
 pub struct Member {
     pub id: MemberId,
     pub name: String,
-    /// Unique in the organization, in lower case.
+    /// The lowercase email address, unique within the organization.
     pub email: String,
     pub active: bool,
     pub teams: BTreeSet<TeamId>,
     pub roles: BTreeSet<OrgRoleId>,
 }
 
-/// Everyone of one organization, as of one instant. Copies share what they hold.
+/// A snapshot of the people in one organization. Clones share their data.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Roster {
     everyone: Shared<Everyone>,
-    /// Those in force.
+    /// The delegations that are currently in effect.
     delegations: Shared<Vec<Delegation>>,
 }
 
@@ -78,24 +78,23 @@ struct Everyone {
     members: BTreeMap<MemberId, Member>,
     teams: BTreeMap<TeamId, Team>,
     roles: BTreeMap<OrgRoleId, OrgRole>,
-    /// The active members of each team and role, and those who may review requests: what is asked most.
+    /// The active members of each team. Precomputed for frequent lookups, like `with_role` and `reviewers`.
     in_team: BTreeMap<TeamId, Vec<MemberId>>,
     with_role: BTreeMap<OrgRoleId, Vec<MemberId>>,
     reviewers: Vec<MemberId>,
-    /// How many members hold each role, active or not.
+    /// The number of members with each role, active or not.
     holders: BTreeMap<OrgRoleId, usize>,
     /// The members of each team, active or not.
     all_in_team: BTreeMap<TeamId, Vec<MemberId>>,
     accounts: BTreeMap<MemberId, ServiceAccount>,
-    /// The members by their names at code hosts, which are in lower case.
+    /// Members by their lowercase username at each code host.
     code_hosts: BTreeMap<(CodeHost, String), MemberId>,
-    /// Each duplicate, with the member who counts in their place.
+    /// Maps each duplicate to the member who counts in their place.
     duplicates: BTreeMap<MemberId, MemberId>,
     memos: Memos,
 }
 
 impl Roster {
-    /// A roster of these members, teams and roles.
     pub fn new(
         members: impl IntoIterator<Item = Member>,
         teams: impl IntoIterator<Item = Team>,
@@ -132,7 +131,7 @@ impl Roster {
         Self { everyone: Shared::from(everyone), delegations: Shared::default() }
     }
 
-    /// The same people with these delegations in force. One of or to somebody who isn't active holds no longer.
+    /// Returns the roster with these delegations in effect, except any whose delegator or delegate is inactive.
     #[must_use]
     pub fn with_delegations(self, delegations: impl IntoIterator<Item = Delegation>) -> Self {
         let active = |id| self.active(id).is_some();
@@ -141,72 +140,68 @@ impl Roster {
         Self { delegations: Shared::from(delegations), ..self }
     }
 
-    /// Whether both are equal and known to be, without a look at everyone.
+    /// Whether both rosters share their data and have equal delegations. A cheap check that doesn't compare members.
     pub fn is_copy_of(&self, other: &Self) -> bool {
         self.everyone.is_copy_of(&other.everyone) && self.delegations == other.delegations
     }
 
-    /// The delegations in force.
+    /// Returns the delegations that are currently in effect.
     pub fn delegations(&self) -> &[Delegation] {
         &self.delegations
     }
 
-    /// The delegation of a member who is away.
+    /// Returns the delegation in which this member is the delegator.
     pub fn delegation_of(&self, id: MemberId) -> Option<&Delegation> {
         self.delegations.iter().find(|delegation| delegation.from == id)
     }
 
-    /// The members whose delegate somebody is.
+    /// Returns the members for whom this member acts as a delegate.
     pub fn acts_for(&self, id: MemberId) -> impl Iterator<Item = MemberId> {
         self.delegations.iter().filter(move |delegation| delegation.to == id).map(|delegation| delegation.from)
     }
 
-    /// Everyone, active or not.
+    /// Returns all members, active or not.
     pub fn members(&self) -> impl Iterator<Item = &Member> + Clone {
         self.everyone.members.values()
     }
 
-    /// Every team.
     pub fn teams(&self) -> impl Iterator<Item = &Team> + Clone {
         self.everyone.teams.values()
     }
 
-    /// Every org role.
     pub fn roles(&self) -> impl Iterator<Item = &OrgRole> + Clone {
         self.everyone.roles.values()
     }
 
-    /// The member, active or not.
+    /// Returns the member, active or not.
     pub fn member(&self, id: MemberId) -> Option<&Member> {
         self.everyone.members.get(&id)
     }
 
-    /// The member, if active.
+    /// Returns the member only if they're active.
     pub fn active(&self, id: MemberId) -> Option<&Member> {
         self.member(id).filter(|member| member.active)
     }
 
-    /// The team.
     pub fn team(&self, id: TeamId) -> Option<&Team> {
         self.everyone.teams.get(&id)
     }
 
-    /// The org role.
     pub fn role(&self, id: OrgRoleId) -> Option<&OrgRole> {
         self.everyone.roles.get(&id)
     }
 
-    /// The active members of a team, in the order of their ids.
+    /// Returns the active members of a team, ordered by ID.
     pub fn in_team(&self, id: TeamId) -> &[MemberId] {
         self.everyone.in_team.get(&id).map_or(&[], Vec::as_slice)
     }
 
-    /// The members of a team, active or not, in the order of their ids.
+    /// Returns the members of a team, active or not, ordered by ID.
     pub fn all_in_team(&self, id: TeamId) -> &[MemberId] {
         self.everyone.all_in_team.get(&id).map_or(&[], Vec::as_slice)
     }
 
-    /// The members of a team, active or not, by name. All teams are sorted once for each roster.
+    /// Returns the members of a team, active or not, ordered by name. All teams are sorted once per roster.
     pub fn all_in_team_by_name(&self, id: TeamId) -> &[MemberId] {
         let sorted = self.memos().sorted_teams.get_or_init(|| {
             let mut teams = self.everyone.all_in_team.clone();
@@ -218,27 +213,27 @@ impl Roster {
         sorted.get(&id).map_or(&[], Vec::as_slice)
     }
 
-    /// The active members who hold an org role, in the order of their ids.
+    /// Returns the active members who hold an org role, ordered by ID.
     pub fn with_role(&self, id: OrgRoleId) -> &[MemberId] {
         self.everyone.with_role.get(&id).map_or(&[], Vec::as_slice)
     }
 
-    /// How many members hold an org role, active or not.
+    /// Counts the members who hold an org role, active or not.
     pub fn count_holders(&self, id: OrgRoleId) -> usize {
         self.everyone.holders.get(&id).copied().unwrap_or_default()
     }
 
-    /// The active members who may review requests, in the order of their ids.
+    /// Returns the active members who can review requests, ordered by ID.
     pub fn reviewers(&self) -> &[MemberId] {
         &self.everyone.reviewers
     }
 
-    /// What was worked out about policies and requests on this roster.
+    /// Returns the cached analyses of policies and requests for this roster.
     pub(crate) fn memos(&self) -> &Memos {
         &self.everyone.memos
     }
 
-    /// What an active member may do: the union over the roles held. What an active service account may do. Nothing for
+    /// Returns the permissions of an active service account, or the union over an active member's roles. Empty for
     /// anyone else.
     pub fn permissions(&self, id: MemberId) -> BTreeSet<Permission> {
         if let Some(account) = self.service_account(id) {
@@ -265,49 +260,50 @@ impl Roster {
         member.roles.iter().filter_map(|role| self.role(*role)).any(|role| role.permissions.contains(&permission))
     }
 
-    /// Whether an active member may ask for an action.
+    /// Whether an active member has the permissions to request an action.
     pub fn may_ask_for(&self, id: MemberId, action: Action) -> bool {
         action.needs().iter().all(|needed| self.may(id, *needed))
     }
 
-    /// A member by id, email address (also `Name <a@example.com>`) or name, as people write them in policies. A text that
-    /// names several finds none; [`Self::no_member`] says so.
+    /// Finds a member by ID, email address (also `Name <a@example.com>`) or name, as people write them in policies.
+    /// Returns `None` if the text is ambiguous, which [`Self::member_lookup_error`] explains.
     pub fn find_member(&self, text: &str) -> Option<&Member> {
         names::only(&self.members_named(text))
     }
 
-    /// A team by id or name. A text that names several finds none; [`Self::no_team`] says so.
+    /// Finds a team by ID or name. Returns `None` if the text is ambiguous, which [`Self::team_lookup_error`] explains.
     pub fn find_team(&self, text: &str) -> Option<&Team> {
         let by_id = text.trim().parse().ok().and_then(|id| self.team(id));
         by_id.or_else(|| names::only(&self.teams_named(text)))
     }
 
-    /// An org role by id or name. A text that names several finds none; [`Self::no_role`] says so.
+    /// Finds an org role by ID or name. Returns `None` if the text is ambiguous, which [`Self::role_lookup_error`]
+    /// explains.
     pub fn find_role(&self, text: &str) -> Option<&OrgRole> {
         let by_id = text.trim().parse().ok().and_then(|id| self.role(id));
         by_id.or_else(|| names::only(&self.roles_named(text)))
     }
 
-    /// Whether a text names several members.
+    /// Whether the text matches several members.
     pub fn names_several(&self, text: &str) -> bool {
         self.members_named(text).len() > 1
     }
 
-    /// Why a text finds no member.
+    /// Explains why [`Self::find_member`] finds nothing.
     pub fn no_member(&self, text: &str) -> String {
         let named = self.members_named(text).into_iter();
         let found = named.map(|member| (member.name.as_str(), member.email.clone())).collect();
         missing(t!(people.member_not_found, text), t!(people.members), text, found)
     }
 
-    /// Why a text finds no team.
+    /// Explains why [`Self::find_team`] finds nothing.
     pub fn no_team(&self, text: &str) -> String {
         let named = self.teams_named(text).into_iter();
         let found = named.map(|team| (team.name.as_str(), team.id.to_string())).collect();
         missing(t!(people.team_not_found, text), t!(people.teams), text, found)
     }
 
-    /// Why a text finds no org role.
+    /// Explains why [`Self::find_role`] finds nothing.
     pub fn no_role(&self, text: &str) -> String {
         let named = self.roles_named(text).into_iter();
         let found = named.map(|role| (role.name.as_str(), role.id.to_string())).collect();
@@ -331,30 +327,30 @@ impl Roster {
         names::find(self.roles(), text, |role| [role.name.as_str()])
     }
 
-    /// The name of a member or service account, or a stand-in when it is unknown here.
+    /// Returns the name of a member or service account, or a placeholder if the ID is unknown.
     pub fn member_name(&self, id: MemberId) -> &str {
         let member = self.member(id).map(|member| member.name.as_str());
         let account = || self.service_account(id).map(|account| account.name.as_str());
         member.or_else(account).unwrap_or(t!(people.former_member))
     }
 
-    /// A team's name, or a stand-in when the team was deleted.
+    /// Returns a team's name, or a placeholder if the team was deleted.
     pub fn team_name(&self, id: TeamId) -> &str {
         self.team(id).map_or(t!(people.deleted_team), |team| &team.name)
     }
 
-    /// An org role's name, or a stand-in when the role was deleted.
+    /// Returns an org role's name, or a placeholder if the role was deleted.
     pub fn role_name(&self, id: OrgRoleId) -> &str {
         self.role(id).map_or(t!(people.deleted_role), |role| &role.name)
     }
 }
 
-/// Why a text finds nobody and nothing of a kind: no name is the same, or several are.
+/// Returns the message for a failed lookup, which had either no match or several.
 fn missing(not_found: String, kind: &str, text: &str, found: Vec<(&str, String)>) -> String {
     if found.is_empty() { not_found } else { names::ambiguous(kind, text, &found) }
 }
 
-/// So many members of whom these come first, in words: "Ana", "Ana and Bo", "Ana, Bo and 2 others".
+/// Summarizes `count` members, given the first names in the list: "Ana", "Ana and Bo", "Ana, Bo and 2 others".
 pub fn in_words<'a>(names: impl IntoIterator<Item = &'a str>, count: u64) -> String {
     let first: Vec<&str> = names.into_iter().take(3).collect();
     match (first.as_slice(), count) {

@@ -1,20 +1,19 @@
-//! What members may do (docs/rules.md, section 11).
+//! The permissions that members can have (docs/rules.md, section 11).
 
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
 macro_rules! permissions {
     ($($variant:ident = $key:literal, $says:expr;)+) => {
-        /// What a member may do, given by org roles. The list is fixed.
+        /// A permission that org roles grant. The list is fixed.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum Permission { $(#[doc = $says] #[serde(rename = $key)] $variant),+ }
 
         impl Permission {
-            /// All of them.
             pub const ALL: &'static [Self] = &[$(Self::$variant),+];
-            /// The key, as interfaces write it.
+            /// Returns the key that the API and the CLI use.
             pub const fn key(self) -> &'static str { match self { $(Self::$variant => $key),+ } }
-            /// What it allows, in a few words.
+            /// Returns a short description of what the permission allows.
             pub const fn says(self) -> &'static str { match self { $(Self::$variant => $says),+ } }
         }
     };

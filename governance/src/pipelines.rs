@@ -1,5 +1,5 @@
-//! Jobs of pipelines that prove who they are with an ID token (OpenID Connect): which of them a service account trusts, and
-//! who started them. Whether an ID token is genuine is found out elsewhere.
+//! Trust rules for pipeline jobs that authenticate with an OpenID Connect ID token: which jobs a service account
+//! trusts, and who started them. The ID token itself is verified elsewhere.
 
 mod claims;
 
@@ -10,53 +10,55 @@ use crate::letters::lower;
 use crate::people::CodeHost;
 use serde::{Deserialize, Serialize};
 
-/// The jobs that a service account trusts. In each pattern, `*` stands for any text.
+/// The jobs that a service account trusts. In each pattern, `*` matches any text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct TrustedPipeline {
-    /// Where the jobs run.
+    /// The code host that runs the jobs.
     pub host: CodeHost,
-    /// Who issues their ID tokens, as a URL.
+    /// The URL of the issuer of the jobs' ID tokens.
     pub issuer: String,
-    /// Their repository, such as `acme/shop`.
+    /// The repository, such as `acme/shop`.
     pub repository: String,
-    /// Their branch. For a tag, `refs/tags/` and its name. Absent for any.
+    /// The branch, or `refs/tags/` and a name for a tag. If absent, any branch or tag matches.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<String>,
-    /// The environment that they deploy to, as GitHub or GitLab calls it. Absent for any, and for none.
+    /// The deployment environment's name in GitHub or GitLab. If absent, jobs with any environment or none match.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
-    /// At GitHub: `false` if jobs are refused whose event outsiders can cause, such as `workflow_run`. Absent if they aren't.
+    /// GitHub only. `false` refuses jobs triggered by events that outsiders can cause, such as `workflow_run`. Absent
+    /// if such jobs are allowed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_outside_events: Option<bool>,
 }
 
-/// `POST /service-accounts/{id}/pipelines`. In each pattern, `*` stands for any text.
+/// The body of `POST /service-accounts/{id}/pipelines`. In each pattern, `*` matches any text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = TrustedPipelineBody))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NewPipelineBody {
     pub host: CodeHost,
-    /// Who issues the ID tokens, for a server of your own: `https://gitlab.example.com`, or
-    /// `https://github.example.com/_services/token`. Defaults to github.com and gitlab.com.
+    /// The issuer of the ID tokens, for a self-hosted server: `https://gitlab.example.com`, or
+    /// `https://github.example.com/_services/token`. Defaults to the issuer of github.com or gitlab.com.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<String>,
     /// The repository with its owner, such as `acme/shop` or `acme/*`.
     pub repository: String,
-    /// The branch, such as `main` or `release/*`. For a tag, `refs/tags/` and its name. Leave out for any.
+    /// The branch, such as `main` or `release/*`. For a tag, use `refs/tags/` and its name. Omit to match any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<String>,
-    /// The environment that the job deploys to, as GitHub or GitLab calls it. Leave out for any, and for none.
+    /// The deployment environment's name in GitHub or GitLab. Omit to match jobs with any environment or none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
-    /// At GitHub: whether jobs are trusted whose event outsiders can cause, such as `workflow_run` and `issue_comment`. They
-    /// run on the default branch. Defaults to true; false is safer.
+    /// GitHub only. Whether to trust jobs triggered by events that outsiders can cause, such as `workflow_run` and
+    /// `issue_comment`. Those jobs run on the default branch. Defaults to true, but false is safer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_outside_events: Option<bool>,
 }
 
-/// A [`NewPipelineBody`] without `allow_outside_events`. It has no field for that, because programs build it field by field.
+/// A [`NewPipelineBody`] without `allow_outside_events`. Adding that field would break programs that use a struct
+/// literal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -78,23 +80,22 @@ impl From<TrustedPipelineBody> for NewPipelineBody {
 }
 
 impl TrustedPipelineBody {
-    /// As [`NewPipelineBody::check`].
+    /// Validates the body like [`NewPipelineBody::check`].
     pub fn check(&self) -> Result<TrustedPipeline, FieldErrors> {
         NewPipelineBody::from(self.clone()).check()
     }
 }
 
-/// The longest pattern.
 const MAX_PATTERN_CHARS: usize = 255;
 
 impl NewPipelineBody {
-    /// What is meant, or an error for each field that can't be accepted. Whether the issuer can be called is not looked at.
+    /// Validates the body and applies defaults. Doesn't check that the issuer is reachable.
     pub fn check(&self) -> Result<TrustedPipeline, FieldErrors> {
         let given =
             |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
         let mut errors = FieldErrors::default();
         let repository = required_line(&mut errors, "repository", &self.repository, MAX_PATTERN_CHARS);
-        // Anyone can have a repository of any name.
+        // The owner must be exact, because anyone can create a repository with any name.
         let owner = repository.split_once('/').filter(|(owner, name)| !owner.is_empty() && !name.is_empty());
         if errors.is_empty() && owner.is_none_or(|(owner, _)| owner.contains('*')) {
             errors.add("repository", t!(people.repository_needs_owner));
@@ -118,7 +119,7 @@ impl NewPipelineBody {
 }
 
 impl CodeHost {
-    /// Who issues the ID tokens of its public service.
+    /// Returns the ID token issuer of the host's public service.
     pub const fn issuer(self) -> &'static str {
         match self {
             Self::GitHub => "https://token.actions.githubusercontent.com",
@@ -126,13 +127,13 @@ impl CodeHost {
         }
     }
 
-    /// Who started a job, by the names that it's known by there: the surest first.
+    /// Returns the identities of the person who started a job, most reliable first.
     fn started_by(self, claims: &JobClaims) -> Vec<String> {
         let at = |name: &Option<String>| name.as_ref().map(|name| format!("{}:{name}", self.word()));
         let names = match self {
             Self::GitHub if claims.is_rerun_by_another() => [None, None],
             Self::GitHub => [at(&claims.actor), None],
-            // GitLab verifies the address. People enter their other name here themselves.
+            // GitLab verifies the email address, whereas members enter their username in Countersign themselves.
             Self::GitLab => [claims.user_email.clone(), at(&claims.user_login)],
         };
         names.into_iter().flatten().filter(|name| !name.is_empty()).collect()
@@ -140,7 +141,7 @@ impl CodeHost {
 }
 
 impl TrustedPipeline {
-    /// In a few words: "acme/shop, branch main, environment production".
+    /// Returns a short description: "acme/shop, branch main, environment production".
     pub fn says(&self) -> String {
         let branch = self.branch.as_ref().map(|branch| t!(people.trusted_branch, branch)).unwrap_or_default();
         let environment =
@@ -148,13 +149,13 @@ impl TrustedPipeline {
         format!("{}{branch}{environment}", self.repository)
     }
 
-    /// Whether it trusts ID tokens of an issuer.
+    /// Whether this pipeline trusts ID tokens from `issuer`.
     pub fn is_issued_by(&self, issuer: &str) -> bool {
         self.issuer == issuer.trim_end_matches('/')
     }
 
-    /// Whether it trusts a job, and then by which names the member who started it is known. The claims must be those of a
-    /// genuine ID token.
+    /// Returns the identities of the job's starter if this pipeline trusts the job, and `None` otherwise. The claims
+    /// must come from a verified ID token.
     pub fn admits(&self, claims: &JobClaims) -> Option<Vec<String>> {
         let (repository, full_ref) = match self.host {
             CodeHost::GitHub => (&claims.repository, claims.git_ref.clone().filter(|_| !claims.is_for_pull_request())),
@@ -176,12 +177,12 @@ impl TrustedPipeline {
     }
 }
 
-/// A branch with `refs/heads/` before it, so that no branch passes for a tag.
+/// Prefixes a branch name with `refs/heads/`, so a branch can't be mistaken for a tag.
 fn full(branch: &str) -> String {
     if branch.starts_with("refs/") { branch.to_owned() } else { format!("refs/heads/{branch}") }
 }
 
-/// The branch or tag in full; none for a merge request, as at GitHub, where a pull request is on no branch.
+/// Returns the full ref of a GitLab job. `None` for a merge request, which like a GitHub pull request has no branch.
 fn gitlab_ref(claims: &JobClaims) -> Option<String> {
     if claims.is_for_merge_request() {
         return None;
@@ -191,7 +192,7 @@ fn gitlab_ref(claims: &JobClaims) -> Option<String> {
     claims.ref_path.clone().or_else(named)
 }
 
-/// Whether a text fits a pattern in which `*` stands for any text.
+/// Whether `text` matches a pattern in which `*` matches any text.
 fn matches(pattern: &str, text: &str) -> bool {
     let mut parts: Vec<&str> = pattern.split('*').collect();
     let Some(last) = parts.pop() else { return false };

@@ -1,4 +1,4 @@
-//! What the eligible members could give a policy if all of them approved.
+//! Checks whether a policy could be satisfied if all eligible members approved.
 
 use super::Missing;
 use super::matching::Matching;
@@ -9,23 +9,22 @@ use crate::policy::approvers::eligible;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Everyone who is eligible for a policy, counted once, so that leaving out the requester, and with them the owner of an API
-/// token, is quick.
+/// The eligible approvers of a policy. They're counted once, so it's cheap to exclude a requester and the owner of
+/// their API token.
 pub(crate) struct Supply<'a> {
     policy: &'a Policy,
     roster: &'a Roster,
     eligible: BTreeMap<MemberId, &'a Member>,
-    /// How many eligible members each team that matters has, and each required role.
+    /// The number of eligible members in each relevant team, and below in each required role.
     in_teams: BTreeMap<TeamId, usize>,
     in_roles: BTreeMap<OrgRoleId, usize>,
-    /// How many teams they can stand for, counted up to one more than needed, and who does in one
-    /// best assignment.
+    /// The number of distinct teams that the members can represent, capped at one more than the quorum needs.
     stand_for: usize,
+    /// The members who represent those teams in one maximum matching.
     standing: Vec<MemberId>,
 }
 
 impl<'a> Supply<'a> {
-    /// Of a policy, by the roster as it is.
     pub fn new(policy: &'a Policy, roster: &'a Roster) -> Self {
         let eligible: BTreeMap<MemberId, &Member> =
             eligible(policy, None, roster).map(|(member, _)| (member.id, member)).collect();
@@ -55,26 +54,25 @@ impl<'a> Supply<'a> {
         supply
     }
 
-    /// The members whom a request by `requester` leaves out.
+    /// Returns the eligible members who can't approve because they count as the requester.
     fn left_out(&self, requester: Requesters) -> Vec<&'a Member> {
         let bars = !self.policy.template.requester_can_approve;
         let requester = self.roster.counted_requesters(requester);
         requester.iter().filter(|_| bars).filter_map(|id| self.eligible.get(&id)).copied().collect()
     }
 
-    /// Whether a request by this member is like requests in general.
+    /// Whether a request by this member leaves the pool unchanged.
     pub fn leaves_nobody_out(&self, requester: MemberId) -> bool {
         self.left_out(requester.into()).is_empty()
     }
 
-    /// Why all of them together do not satisfy the policy on a request by `requester`; empty if
-    /// they do.
+    /// Explains why the whole pool can't satisfy the policy for a request by `requester`. Empty if it can.
     pub fn reasons(&self, requester: impl Into<Requesters>) -> Vec<String> {
         let out = self.left_out(requester.into());
         self.missing(&out).into_iter().map(|missing| self.reason(missing, &out)).collect()
     }
 
-    /// What is missing when all of them approve but `out`.
+    /// Returns the requirements that stay unmet if everyone except `excluded` approves.
     fn missing(&self, out: &[&Member]) -> Vec<Missing> {
         let quorum = &self.policy.template.quorum;
         let mut missing = Vec::new();
@@ -108,14 +106,14 @@ impl<'a> Supply<'a> {
         self.in_teams.get(&id).copied().unwrap_or(0) - out
     }
 
-    /// How many teams they stand for without some of them, as far as it matters for `need`. One who
-    /// stands for no team in a best assignment is not missed, nor is anyone when there are enough teams to spare.
+    /// Returns how many distinct teams can be represented without `excluded`, as far as it matters for `need`.
+    /// Recomputes the matching only if a representative is excluded and there aren't enough spare teams.
     fn stand_for_without(&self, out: &[&Member], need: usize) -> usize {
         let missed = self.stand_for < need + out.len() && out.iter().any(|out| self.standing.contains(&out.id));
         if missed { self.stand(out).len() } else { self.stand_for }
     }
 
-    /// Who stands for a team in a best assignment.
+    /// Returns the members who represent a team in a maximum matching.
     fn stand(&self, out: &[&Member]) -> Vec<MemberId> {
         let numbers: BTreeMap<TeamId, usize> =
             self.in_teams.keys().enumerate().map(|(number, team)| (*team, number)).collect();
@@ -125,7 +123,7 @@ impl<'a> Supply<'a> {
             let teams: Rc<[usize]> = member.teams.iter().filter_map(|team| numbers.get(team)).copied().collect();
             matching.add(&teams)
         };
-        // With one to spare nobody is missed, whoever of them is left out.
+        // With one spare team, any single member can be excluded.
         let enough = self.policy.template.quorum.min_distinct_teams as usize + 1;
         others.filter(stands).take(enough).map(|member| member.id).collect()
     }
@@ -143,7 +141,7 @@ impl<'a> Supply<'a> {
                     (0, _) => t!(evaluation.no_team_has_approvers).to_owned(),
                     (1, 1) => t!(evaluation.one_team_has_approvers).to_owned(),
                     (teams, have) if teams == have => t!(evaluation.few_teams_have_approvers, count = have),
-                    // There are enough teams, but each member stands for one of theirs.
+                    // There are enough teams, but each member can represent only one.
                     (_, have) => t!(evaluation.approvers_share_teams, count = have),
                 };
                 t!(evaluation.few_teams, count = count + have, why)

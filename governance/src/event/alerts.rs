@@ -1,34 +1,32 @@
-//! Who is alerted of what happened, whether they want it or not: the events of break-glass, which cannot
-//! be suppressed (docs/rules.md, section 9), and an audit log that was tampered with. Some are alerted for what they
-//! may do about it, and one for whom it is about.
+//! Selects the recipients of alerts: break-glass events (docs/rules.md, section 9) and a tampered audit log. Members
+//! are alerted because of their permissions, or because the event affects them personally.
 //!
-//! An alert is an event that somebody must see. Unlike a notification it cannot be switched off, and
-//! whose act it is makes no difference: nobody can keep others, or the trace of it, from being told.
+//! Unlike a notification, an alert can't be turned off, and is sent regardless of who acted. No one can suppress it.
 
 use super::{Event, EventKind};
 use crate::ids::MemberId;
 use crate::people::{OWNER, Permission, Roster};
 use std::collections::BTreeSet;
 
-/// Who is alerted of a kind of event.
+/// The audience that is alerted about a kind of event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Alert {
     /// Members with `security.alerts`.
     Security,
-    /// Members with `break_glass.review`, who can do something about it.
+    /// Members with `break_glass.review`, who can act on the alert.
     Reviewers,
-    /// Both.
+    /// Members with `security.alerts` or `break_glass.review`.
     SecurityAndReviewers,
     /// Members with `security.alerts`, and owners.
     SecurityAndOwners,
 }
 
 impl Alert {
-    /// Who is alerted of a kind, if anybody is.
+    /// Returns the audience for `kind`, or `None` if the kind raises no alert.
     pub const fn of(kind: EventKind) -> Option<Self> {
         match kind {
             EventKind::BreakGlassStarted | EventKind::BreakGlassBypassed => Some(Self::Security),
-            // What ended owes a review.
+            // A session that has ended needs a review.
             EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired | EventKind::BreakGlassReviewOverdue => {
                 Some(Self::SecurityAndReviewers)
             }
@@ -48,15 +46,15 @@ impl Alert {
     }
 }
 
-/// The active members whom an event is about in person: the holder of a session that somebody else ended or reviewed, the
-/// owner of a follow-up, who can log in with a link that somebody else has, both people of a delegation. Only the last are told
-/// so of their own act.
+/// Returns the active members whom the event affects personally, such as the holder of a session that someone else
+/// ended or reviewed, the owner of a follow-up, the member for whom a login link was created, or both parties of a
+/// delegation. The actor is included only as a party of a delegation.
 pub fn concerned(event: &Event, roster: &Roster) -> BTreeSet<MemberId> {
     let other = event.concerns.filter(|member| event.actor.member_id() != Some(*member));
     other.into_iter().chain(event.happening.parties()).filter(|id| roster.active(*id).is_some()).collect()
 }
 
-/// The active members who are alerted of a kind of event, whomever it is about.
+/// Returns the active members who are alerted about every event of this kind.
 pub fn alerted(kind: EventKind, roster: &Roster) -> BTreeSet<MemberId> {
     let Some(alert) = Alert::of(kind) else { return BTreeSet::new() };
     let owners = roster.roles().find(|role| role.name == OWNER && alert == Alert::SecurityAndOwners);

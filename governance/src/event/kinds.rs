@@ -1,4 +1,4 @@
-//! Every kind of event with its detail.
+//! All event kinds and their details.
 
 use crate::Timestamp;
 use crate::action::Action;
@@ -14,7 +14,7 @@ use chrono::NaiveDate;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// A policy as an event remembers it.
+/// A policy as recorded in an event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PolicyRef {
@@ -29,73 +29,72 @@ impl From<&Policy> for PolicyRef {
     }
 }
 
-/// A member as an event remembers them.
+/// A member as recorded in an event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MemberRef {
     pub id: MemberId,
     pub name: String,
 }
 
-/// A team as an event remembers it.
+/// A team as recorded in an event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TeamRef {
     pub id: TeamId,
     pub name: String,
 }
 
-/// A delegation as an event remembers it.
+/// A delegation as recorded in an event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DelegationRef {
-    /// Who is away.
+    /// The member who is away.
     pub delegator: MemberRef,
-    /// Who approves for them.
+    /// The member who approves on their behalf.
     pub delegate: MemberRef,
-    /// Its first and last day in the organization's zone.
+    /// The first day, in the organization's time zone like `last_day`.
     pub first_day: NaiveDate,
     pub last_day: NaiveDate,
-    /// What the delegator wrote. Only their own event has it.
+    /// The delegator's note. Only set in the event that records the delegation's creation.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub note: String,
 }
 
-/// Who started the job that opened a request, as its event remembers them.
+/// The person who started the job that opened a request, as recorded in an event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TriggerRef {
-    /// The member. Absent if no one knows whom the name belongs to.
+    /// The member's ID. Absent if the name matches no known member.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<MemberId>,
     /// The member's name, or the name that the job gave.
     pub name: String,
-    /// Whether the job proved it with an ID token.
+    /// Whether the job proved this identity with an ID token.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub verified: bool,
 }
 
 macro_rules! happenings {
     ($($(#[$doc:meta])* $variant:ident = $key:literal, $title:expr $(, { $($(#[$attribute:meta])* $field:ident : $type:ty),+ $(,)? })?;)+) => {
-        /// What happened, with what is needed to tell of it.
+        /// The kind of an event, with the details needed to describe it.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
         #[serde(tag = "kind", content = "detail", rename_all_fields = "camelCase")]
         pub enum Happening {
             $($(#[$doc])* #[serde(rename = $key)] $variant $({ $($(#[$attribute])* $field: $type),+ })?),+
         }
 
-        /// The kind of an event without its detail.
+        /// The kind of an event, without its details.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum EventKind { $(#[serde(rename = $key)] $variant),+ }
 
         impl EventKind {
             /// All kinds, in the order in which filters offer them.
             pub const ALL: &'static [Self] = &[$(Self::$variant),+];
-            /// The stable key: for machines and addresses.
+            /// Returns the stable key that APIs and URLs use.
             pub const fn key(self) -> &'static str { match self { $(Self::$variant => $key),+ } }
-            /// The name, as people read it.
+            /// Returns the display name.
             pub const fn title(self) -> &'static str { match self { $(Self::$variant => $title),+ } }
         }
 
         impl Happening {
-            /// Its kind.
             pub const fn kind(&self) -> EventKind { match self { $(Self::$variant { .. } => EventKind::$variant),+ } }
         }
     };
@@ -116,17 +115,17 @@ happenings! {
     RequestReviewed = "request.reviewed", t!(event_titles.request_reviewed), {
         verdict: Verdict,
         comment: String,
-        /// The member as whose delegate the reviewer decided.
+        /// The member for whom the reviewer acted as a delegate.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         on_behalf_of: Option<MemberRef>,
-        /// What confirmed the approval, where a policy required that.
+        /// The factor that confirmed the approval, if a policy required confirmation.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         confirmed: Option<Factor>,
     };
     ReviewRetracted = "request.review_retracted", t!(event_titles.review_retracted);
     RequestCommented = "request.commented", t!(event_titles.request_commented), {
         comment: String,
-        /// Whether it asks for changes before its author approves.
+        /// Whether the comment's author asks for changes before approving.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         changes_requested: bool,
     };
@@ -135,7 +134,7 @@ happenings! {
     RequestCancelled = "request.cancelled", t!(event_titles.request_cancelled), { comment: String };
     RequestExpired = "request.expired", t!(event_titles.request_expired), {
         approved: bool,
-        /// Whether the break-glass session on which the approval rested is over.
+        /// Whether the break-glass session that granted the approval has ended.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         session_over: bool,
     };
@@ -145,30 +144,30 @@ happenings! {
         by: u64,
     };
     RequestNudged = "request.nudged", t!(event_titles.request_nudged), {
-        /// Those who can still finish the request, by name; of many the first.
+        /// The members who can still complete the approval, with their names. A long list is truncated.
         members: Vec<MemberRef>,
-        /// How many can.
+        /// The number of such members before truncation.
         count: u64,
     };
     RequestReminded = "request.reminded", t!(event_titles.request_reminded), {
-        /// The policies that it waits for.
+        /// The policies that the request is waiting for.
         policies: Vec<PolicyRef>,
-        /// How many members it waits for.
+        /// The number of members that the request is waiting for.
         count: u64,
     };
     RequestEscalated = "request.escalated", t!(event_titles.request_escalated), {
         policies: Vec<PolicyRef>,
         team: TeamRef,
-        /// How many members of the team are told.
+        /// The number of team members who are notified.
         count: u64,
     };
     RequestReevaluated = "request.reevaluated", t!(event_titles.request_reevaluated), {
-        /// The policies that have a newer version now, in it.
+        /// The policies that were updated, at their new versions.
         policies: Vec<PolicyRef>,
-        /// The policies whose newer version does not apply.
+        /// The policies whose new version no longer applies.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         dropped: Vec<PolicyRef>,
-        /// Whose approvals ended, because they must be confirmed by now.
+        /// The members whose approvals were dropped because they now require confirmation.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         unconfirmed: Vec<MemberRef>,
     };
@@ -179,49 +178,49 @@ happenings! {
     };
     RequestClaimed = "request.claimed", t!(event_titles.request_claimed), {
         claim: ClaimId,
-        /// The executor for which Countersign claimed it: "project api (deploy.example.com)".
+        /// The executor for which Countersign claimed the request: "project api (deploy.example.com)".
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
     };
     ClaimRefused = "request.claim_refused", t!(event_titles.claim_refused), {
         violations: Vec<Violation>,
-        /// The executor for which Countersign asked: "project api (deploy.example.com)"; absent in events of earlier
-        /// versions.
+        /// The executor for which Countersign tried to claim the request: "project api (deploy.example.com)". Absent in
+        /// events from earlier versions.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
     };
     RequestSucceeded = "request.succeeded", t!(event_titles.request_succeeded), {
         detail: String,
-        /// The executor that reported it: "project api"; absent where a caller or Countersign itself did, and in
-        /// events of earlier versions.
+        /// The executor that reported the result: "project api". Absent if a caller or Countersign itself reported it,
+        /// and in events from earlier versions.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
     };
     RequestFailed = "request.failed", t!(event_titles.request_failed), {
         detail: String,
-        /// The executor that reported it, or on which Countersign gave up.
+        /// The executor that reported the failure, or that Countersign gave up on.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         executor: Option<String>,
-        /// Why it failed without a report of its executor.
+        /// The reason for a failure that the executor didn't report.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         given_up: Option<GivenUp>,
     };
     BreakGlassStarted = "break_glass.started", t!(event_titles.break_glass_started), {
         reason: String,
         actions: BTreeSet<Action>,
-        /// In words.
+        /// A description of the session's scope.
         scope: String,
-        /// How many of the holder's tokens it covers.
+        /// The number of the holder's tokens that the session covers.
         tokens: u64,
         until: Timestamp,
-        /// The number of the request by which it was asked for.
+        /// The number of the request that started the session.
         number: u64,
     };
     BreakGlassBypassed = "break_glass.bypassed", t!(event_titles.break_glass_bypassed), {
         session: BreakGlassSessionId,
         justification: String,
         action: Action,
-        /// In words.
+        /// A description of the target.
         target: String,
         policies: Vec<PolicyRef>,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -230,15 +229,15 @@ happenings! {
     };
     BreakGlassRevoked = "break_glass.revoked", t!(event_titles.break_glass_revoked), {
         because: String,
-        /// How long it was active.
+        /// The time for which the session was active.
         seconds: i64,
     };
     BreakGlassExpired = "break_glass.expired", t!(event_titles.break_glass_expired), {
-        /// How long it was active.
+        /// The time for which the session was active.
         seconds: i64,
     };
     BreakGlassFrequent = "break_glass.frequent", t!(event_titles.break_glass_frequent), {
-        /// How many sessions the holder started this month.
+        /// The number of sessions that the holder started this month.
         count: u32,
         limit: u32,
     };
@@ -251,7 +250,7 @@ happenings! {
     };
     FollowUpDone = "break_glass.follow_up_done", t!(event_titles.follow_up_done), {
         what: String,
-        /// Who had to do it, and by which day; absent in events of earlier versions.
+        /// The follow-up's owner. Absent in events from earlier versions, as is `due`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         owner: Option<MemberRef>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -260,7 +259,7 @@ happenings! {
     FollowUpAsked = "break_glass.follow_up_asked", t!(event_titles.follow_up_asked), {
         what: String,
         owner: MemberRef,
-        /// The day by which it is to be done, in the organization's zone.
+        /// The due date, in the organization's time zone.
         due: NaiveDate,
     };
     FollowUpOverdue = "break_glass.follow_up_overdue", t!(event_titles.follow_up_overdue), {
@@ -275,7 +274,7 @@ happenings! {
     BindingChanged = "binding.changed", t!(event_titles.binding_changed), { place: String, mode: Mode };
     BindingRemoved = "binding.removed", t!(event_titles.binding_removed), {
         place: String,
-        /// Whether the server's administrator did it on the command line, past every gate.
+        /// Whether the server's administrator removed the binding on the command line, bypassing approvals.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         by_administrator: bool,
     };
@@ -301,7 +300,7 @@ happenings! {
     MemberJoined = "member.joined", t!(event_titles.member_joined);
     MemberChanged = "member.changed", t!(event_titles.member_changed), { change: String };
     MemberSynced = "member.synced", t!(event_titles.member_synced), {
-        /// The provider whose groups decide: "Okta".
+        /// The identity provider whose groups caused the change: "Okta".
         provider: String,
         change: String,
     };
@@ -311,22 +310,22 @@ happenings! {
     MemberDeactivated = "member.deactivated", t!(event_titles.member_deactivated);
     MemberReactivated = "member.reactivated", t!(event_titles.member_reactivated);
     PasswordLinkCreated = "member.password_link_created", t!(event_titles.password_link_created), {
-        /// Who can choose a new password with it.
+        /// The name of the member who can set a new password with the link.
         name: String,
-        /// Whether the server's administrator did it on the command line.
+        /// Whether the server's administrator created the link on the command line.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         by_administrator: bool,
     };
     FactorAdded = "member.factor_added", t!(event_titles.factor_added), { factor: Factor, name: String };
     FactorRemoved = "member.factor_removed", t!(event_titles.factor_removed), { factor: Factor, name: String };
     RecoveryCodeUsed = "member.recovery_code_used", t!(event_titles.recovery_code_used), {
-        /// How many are left.
+        /// The number of unused recovery codes.
         left: u64,
     };
     RecoveryCodesRenewed = "member.recovery_codes_renewed", t!(event_titles.recovery_codes_renewed);
     MemberErased = "member.erased", t!(event_titles.member_erased), {
         reason: String,
-        /// Whether the reasons and comments that they wrote were erased, too.
+        /// Whether the member's reasons and comments were erased too.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         texts: bool,
     };
@@ -334,7 +333,7 @@ happenings! {
     DelegationStarted = "delegation.started", t!(event_titles.delegation_started), { delegation: DelegationRef };
     DelegationEnded = "delegation.ended", t!(event_titles.delegation_ended), {
         delegation: DelegationRef,
-        /// Whether it ended before its last day was over.
+        /// Whether the delegation ended before the end of its last day.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         early: bool,
     };
@@ -346,62 +345,62 @@ happenings! {
     OrgRoleDeleted = "org_role.deleted", t!(event_titles.org_role_deleted);
     TokenIssued = "token.issued", t!(event_titles.token_issued), { scopes: Vec<String> };
     TokenRotated = "token.rotated", t!(event_titles.token_rotated), {
-        /// For how many hours the previous secret is taken, too.
+        /// The number of hours for which the previous secret is still accepted.
         previous_hours: u32,
     };
     TokenRevoked = "token.revoked", t!(event_titles.token_revoked);
     ServiceAccountCreated = "service_account.created", t!(event_titles.service_account_created), { scopes: Vec<String> };
     ServiceAccountChanged = "service_account.changed", t!(event_titles.service_account_changed), { change: String };
     WebhookCreated = "webhook.created", t!(event_titles.webhook_created), {
-        /// Where events are sent to, without what follows: a path may hold a secret.
+        /// The host that receives the events. The rest of the URL is omitted because it can contain a secret.
         host: String,
-        /// Which events, as patterns.
+        /// The patterns of the subscribed events.
         events: Vec<String>,
     };
     WebhookChanged = "webhook.changed", t!(event_titles.webhook_changed), { change: String };
     WebhookDeleted = "webhook.deleted", t!(event_titles.webhook_deleted);
     WebhookSecretRotated = "webhook.secret_rotated", t!(event_titles.webhook_secret_rotated), {
-        /// For how many hours the previous secret signs, too.
+        /// The number of hours for which deliveries are also signed with the previous secret.
         previous_hours: u32,
     };
     WebhookDisabled = "webhook.disabled", t!(event_titles.webhook_disabled), {
-        /// Why, as a sentence without a full stop.
+        /// The reason, as a sentence without a full stop.
         says: String,
     };
     ExecutorCreated = "executor.created", t!(event_titles.executor_created), {
-        /// Where requests are sent to, without what follows: a path may hold a secret.
+        /// The host that receives the requests. The rest of the URL is omitted because it can contain a secret.
         host: String,
-        /// The keys of the actions that it carries out; empty for all that callers would.
+        /// The keys of the actions that the executor runs. Empty means all actions that callers would otherwise run.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         actions: Vec<String>,
     };
     ExecutorChanged = "executor.changed", t!(event_titles.executor_changed), { change: String };
     ExecutorDeleted = "executor.deleted", t!(event_titles.executor_deleted);
     ExecutorSecretRotated = "executor.secret_rotated", t!(event_titles.executor_secret_rotated), {
-        /// For how many hours the previous secret signs, too.
+        /// The number of hours for which deliveries are also signed with the previous secret.
         previous_hours: u32,
     };
     OrganizationCreated = "organization.created", t!(event_titles.organization_created);
     OrganizationChanged = "organization.changed", t!(event_titles.organization_changed), { change: String };
     PayloadsRemoved = "organization.payloads_removed", t!(event_titles.payloads_removed), {
-        /// Of how many requests.
+        /// The number of requests whose payloads were removed.
         count: u64,
-        /// After how many months.
+        /// The retention period in months.
         months: u32,
     };
     AuditExported = "audit.exported", t!(event_titles.audit_exported), {
         /// The name of the format: "CSV".
         format: String,
-        /// What was asked for, in words; empty for everything.
+        /// A description of the export's filter. Empty if everything was exported.
         filter: String,
-        /// The sequence of the last event that could be part of it.
+        /// The sequence number of the last event that the export could include.
         through: u64,
     };
     AuditBroken = "audit.broken", t!(event_titles.audit_broken), {
-        /// The first event concerned.
+        /// The sequence number of the first affected event.
         sequence: u64,
         fault: FaultKind,
-        /// What is wrong, as a sentence without a full stop.
+        /// A description of the fault, as a sentence without a full stop.
         says: String,
     };
 }
@@ -414,8 +413,8 @@ impl std::str::FromStr for EventKind {
 }
 
 impl Happening {
-    /// Whom it is about as a delegation: both people, or the delegate where it begins. They are told whoever did it, so that
-    /// nobody's approvals come into other hands without their knowledge.
+    /// Returns the parties to alert about a delegation event: both members, or only the delegate when it starts.
+    /// They're alerted regardless of who acted, so no one's approvals are delegated without their knowledge.
     pub fn parties(&self) -> Vec<MemberId> {
         match self {
             Self::DelegationCreated { delegation } | Self::DelegationEnded { delegation, early: true } => {
@@ -428,12 +427,11 @@ impl Happening {
 }
 
 impl EventKind {
-    /// Whether it tells of a delegation.
     pub const fn is_of_delegation(self) -> bool {
         matches!(self, Self::DelegationCreated | Self::DelegationStarted | Self::DelegationEnded)
     }
 
-    /// The state after pending into which it brings a request by itself, if it does.
+    /// Returns the state, other than pending, that this kind of event moves a request into, if any.
     pub const fn brings(self) -> Option<StateName> {
         match self {
             Self::RequestApproved => Some(StateName::Approved),

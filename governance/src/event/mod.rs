@@ -1,5 +1,4 @@
-//! What is told of every change of state: events, as data and as sentences (docs/rules.md, section 10),
-//! and who is alerted of them.
+//! Audit events as data and as sentences, and the members to alert about them (docs/rules.md, section 10).
 
 mod alerts;
 mod kinds;
@@ -24,28 +23,29 @@ use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::resources::Target;
 use serde::{Deserialize, Serialize};
 
-/// An event before the log gives it its sequence.
+/// An event before the audit log assigns its sequence number.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Event {
     pub at: Timestamp,
     pub actor: Actor,
-    /// The request that it belongs to, if any.
+    /// The related request, if any.
     pub request: Option<RequestId>,
-    /// The break-glass session that it belongs to, if any.
+    /// The related break-glass session, if any.
     pub session: Option<BreakGlassSessionId>,
-    /// Where it happened, with the cluster at which that stands; `None` for what happens to people,
-    /// to tokens, and to the organization.
+    /// The affected target, including its hosting cluster. `None` for events about people, tokens and the organization.
     pub target: Option<Target>,
-    /// What it is about, in words that stay true: "#42 release.deploy to api / production", "team SRE".
+    /// A description of the subject that stays valid later: "#42 release.deploy to api / production", "team SRE".
     pub subject: String,
-    /// The member whom it is about in person: alerted of it whatever their permissions, unless it is their own act.
+    /// The member who is personally affected. They're alerted regardless of their permissions, unless they're the
+    /// actor.
     pub concerns: Option<MemberId>,
+    /// The event's kind and details.
     pub happening: Happening,
 }
 
 impl Event {
-    /// Whether it must stand out wherever it is shown: everything that belongs to a break-glass session
-    /// does, a log that was tampered with, and that nobody is told any more who was to be.
+    /// Whether the event must be highlighted wherever it's shown: break-glass events, refused claims, superseded
+    /// requests, disabled webhooks and a broken audit log.
     pub const fn prominent(&self) -> bool {
         self.session.is_some()
             || matches!(

@@ -1,36 +1,37 @@
-//! Notifications as sentences: "El requested your approval", "Approved by Bo. No action needed".
+//! Renders notifications as sentences: "El requested your approval", "Approved by Bo. No action needed".
 
 use super::sentence::{job, told};
 use super::written::written;
 use super::{Happening, NotificationKind};
 use crate::state::{Basis, StateName, Verdict};
 
-/// What somebody did.
+/// An event's details together with the actor's display name.
 #[derive(Clone, Copy, Debug)]
 pub struct Deed<'a> {
-    /// Who did it: a name, "you" for the reader, "Countersign" for Countersign itself.
+    /// The actor's name, "you" for the reader, or "Countersign" for the system.
     pub actor: &'a str,
     pub happening: &'a Happening,
 }
 
-/// A notification with all that its sentence is made of.
+/// A notification with all the data needed to render its sentence.
 #[derive(Clone, Copy, Debug)]
 pub struct Notice<'a> {
     pub kind: NotificationKind,
     /// Whether the reader opened the request.
     pub own: bool,
-    /// Whether the request is pending still.
+    /// Whether the request is still pending.
     pub pending: bool,
-    /// What it tells of; `None` where only time or a change of membership brought it about.
+    /// The event that caused the notification. `None` if the cause was only time or a membership change.
     pub deed: Option<Deed<'a>>,
-    /// Whether nothing is expected of the reader any more, and by what if it was an act.
+    /// `Some` if the reader no longer needs to act. The inner value is the event that resolved the notification, if
+    /// any.
     pub handled: Option<Option<Deed<'a>>>,
-    /// The number of the newest request that supersedes it, if one does.
+    /// The number of the newest request that supersedes this one, if any.
     pub superseded_by: Option<u64>,
 }
 
 impl Notice<'_> {
-    /// What the reader is told, without the request itself: that stands beside it.
+    /// Returns the notification's sentence. It doesn't name the request, which is shown next to it.
     pub fn sentence(&self) -> String {
         if let Some(by) = self.handled {
             return self.handled_by(by);
@@ -43,7 +44,7 @@ impl Notice<'_> {
             NotificationKind::Decided | NotificationKind::Lapsed | NotificationKind::Commented => self.tells(),
         };
         match self.superseded_by {
-            // It can still be approved, though the newer one is what is wanted.
+            // The request can still be approved, although the newer one is preferred.
             Some(newer) if self.kind == NotificationKind::Waiting => {
                 t!(notifications.superseded, notification = says, newer)
             }
@@ -51,8 +52,8 @@ impl Notice<'_> {
         }
     }
 
-    /// What became of the request by the act that is told, to follow its number: "was approved", "has failed". That
-    /// stays true whatever happened since. `None` where no act is told that decided it or carried it out.
+    /// Returns the event's effect on the request, as a phrase to follow its number: "was approved", "has failed". The
+    /// phrase stays true whatever happens later. `None` if the notification isn't about a decision or a run.
     pub fn fate(&self) -> Option<&'static str> {
         let deed = match (self.handled, self.kind) {
             (Some(by), _) => by.filter(|_| !self.pending),
@@ -62,19 +63,19 @@ impl Notice<'_> {
         deed.and_then(|deed| fate(deed.happening))
     }
 
-    /// What was written or reported with what it tells: a comment, the reason of a cancellation, the detail of a result.
-    /// The reason of a rejection is the comment of a review, so it stands with the review and not here.
+    /// Returns the event's free text: a comment, a cancellation reason or the detail of a result. A rejection's reason
+    /// is a review comment, so it's shown with the review instead.
     pub fn text(&self) -> Option<&str> {
         self.quoted()?.text()
     }
 
-    /// The same as mail quotes it.
+    /// Returns [`Self::text`] as plain text for quoting in an email.
     pub fn written(&self) -> Option<String> {
         let happening = self.quoted()?;
         happening.text().map(|text| written(Some(happening.kind()), text))
     }
 
-    /// What happened with a text that belongs to the notification.
+    /// Returns the event whose text the notification quotes.
     fn quoted(&self) -> Option<&Happening> {
         let deed = match (self.handled, self.kind) {
             (Some(by), _) => by,
@@ -180,7 +181,7 @@ impl Notice<'_> {
     }
 }
 
-/// What a happening makes of a request.
+/// Describes an event's effect on a request, such as "was approved".
 fn fate(happening: &Happening) -> Option<&'static str> {
     let state = match happening {
         Happening::RequestApproved { basis: Basis::BreakGlass } => return Some(t!(notifications.was_let_through)),

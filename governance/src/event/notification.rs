@@ -1,4 +1,4 @@
-//! What members can be told of a request.
+//! The kinds of notifications that members get about a request.
 
 use super::{Actor, Event, EventKind};
 use crate::state::StateName;
@@ -12,7 +12,7 @@ use std::str::FromStr;
 pub enum NotificationKind {
     /// A request needs the member's approval.
     Waiting,
-    /// A request waits too long, and its policy escalates it to a team of the member.
+    /// A request has waited too long, and its policy escalates it to one of the member's teams.
     Escalated,
     /// A request that the member opened or reviewed was decided or run.
     Decided,
@@ -25,11 +25,11 @@ pub enum NotificationKind {
 }
 
 impl NotificationKind {
-    /// All of them, in the order in which they are offered.
+    /// All kinds, in display order.
     pub const ALL: [Self; 6] =
         [Self::Waiting, Self::Escalated, Self::Decided, Self::Lapsed, Self::Expiring, Self::Commented];
 
-    /// The stable key: for machines.
+    /// Returns the stable, machine-readable key.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Waiting => "waiting",
@@ -41,7 +41,7 @@ impl NotificationKind {
         }
     }
 
-    /// The name, as people read it.
+    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Waiting => t!(notifications.waiting_title),
@@ -53,7 +53,7 @@ impl NotificationKind {
         }
     }
 
-    /// When it is told, in a sentence.
+    /// Returns a sentence that explains when this kind of notification is sent.
     pub const fn says(self) -> &'static str {
         match self {
             Self::Waiting => t!(notifications.waiting_hint),
@@ -65,12 +65,13 @@ impl NotificationKind {
         }
     }
 
-    /// The kind by which those who must hear of an event do, if anybody must. `after` is the state in which the outcome
-    /// leaves the request.
+    /// Returns the kind of notification that an event causes, if any. `after` is the request's state after the
+    /// operation.
     pub(crate) fn of(event: &Event, after: StateName) -> Option<Self> {
         match event.happening.kind() {
-            // Who claims sees that it is refused. Nobody looks where Countersign claims by itself, and what takes the
-            // approval away at once is told as that. It does not try again by itself, so no refusal is told twice.
+            // A caller sees a refused claim directly, but no one sees Countersign's own claims. A refusal that also
+            // removes the approval is reported as a lost approval instead. Countersign doesn't retry by itself, so no
+            // refusal is reported twice.
             EventKind::ClaimRefused if event.actor == Actor::System && after == StateName::Approved => {
                 Some(Self::Decided)
             }

@@ -1,4 +1,4 @@
-//! The hours in which a member wants no mail.
+//! Quiet hours, during which a member gets no email.
 
 use crate::Timestamp;
 use crate::fields::FieldErrors;
@@ -6,7 +6,7 @@ use crate::zone::Tz;
 use chrono::{DurationRound, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
 
-/// From one full hour to another, each day, by the clocks of a time zone; over midnight where the first is later.
+/// A daily range of full hours in a time zone. The range spans midnight if `from` is later than `to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuietHours {
     from: u8,
@@ -15,10 +15,10 @@ pub struct QuietHours {
 }
 
 impl QuietHours {
-    /// Quiet hours from `from` until `to` (0 to 23) in `zone`. The errors are of the fields `from` and `to` below `field`.
+    /// Creates quiet hours from `from` until `to` in `zone`.
     ///
-    /// # Errors
-    /// An hour that there is not, and two that are the same: mail must go out at some time.
+    /// Fails if an hour is above 23, or if `from` equals `to`, because mail must go out at some time. Errors are
+    /// reported for `<field>.from` and `<field>.to`.
     pub fn new(field: &str, from: u8, to: u8, zone: Tz) -> Result<Self, FieldErrors> {
         let mut errors = FieldErrors::default();
         for (part, hour) in [("from", from), ("to", to)] {
@@ -32,42 +32,44 @@ impl QuietHours {
         errors.or(Self { from, to, zone })
     }
 
-    /// The hour at which they begin.
+    /// Returns the hour at which the quiet hours start.
     pub const fn from(&self) -> u8 {
         self.from
     }
 
-    /// The hour at which they end.
+    /// Returns the hour at which the quiet hours end.
     pub const fn to(&self) -> u8 {
         self.to
     }
 
-    /// By whose clocks.
     pub const fn zone(&self) -> Tz {
         self.zone
     }
 
-    /// Whether an instant lies in them.
+    /// Whether `at` falls within the quiet hours.
     pub fn contain(&self, at: Timestamp) -> bool {
         let hour = at.with_timezone(&self.zone).hour();
         let (from, to) = (u32::from(self.from), u32::from(self.to));
         if from < to { (from..to).contains(&hour) } else { hour >= from || hour < to }
     }
 
-    /// The end of the quiet hours in which an instant lies; `None` where it lies in none. Where the clocks skip the hour
-    /// at which they end, it is the first minute that there is after them; where it comes twice, the first one.
+    /// Returns the end of the quiet period that contains `at`, or `None` if `at` isn't in one.
+    ///
+    /// If a clock change skips the end hour, the period ends at the first non-quiet minute after it. If the end hour
+    /// occurs twice, the period ends at the first occurrence.
     pub fn until(&self, at: Timestamp) -> Option<Timestamp> {
         if !self.contain(at) {
             return None;
         }
-        // Minute by minute, as the clocks go: a day of a zone has no fixed length.
+        // Step minute by minute, because a local day has no fixed length.
         let minute = at.duration_trunc(TimeDelta::minutes(1)).unwrap_or(at);
         let mut minutes = (1..LONGEST).map(|minutes| minute + TimeDelta::minutes(minutes));
         minutes.find(|minute| !self.contain(*minute))
     }
 }
 
-/// In minutes: the one hour that is not quiet may be one that the clocks skip.
+/// The search limit for the end of a quiet period. It exceeds a day because a clock change can skip the only non-quiet
+/// hour.
 const LONGEST: i64 = 3 * 24 * 60;
 
 #[cfg(test)]
@@ -103,17 +105,17 @@ mod tests {
 
     #[test]
     fn where_the_clocks_skip_the_end_it_is_the_first_minute_after() {
-        // On 29 March 2026 the hour from 2 to 3 is not there in Berlin.
+        // On 29 March 2026, Berlin skips the hour from 2 to 3.
         let night = hours(22, 2, Tz::Europe__Berlin);
         assert_eq!(night.until(at("2026-03-29T00:30:00Z")), Some(at("2026-03-29T01:00:00Z")));
-        // The only hour that is not quiet is skipped: it waits for the next day.
+        // The only non-quiet hour is skipped, so the period ends on the next day.
         let all_but_one = hours(3, 2, Tz::Europe__Berlin);
         assert_eq!(all_but_one.until(at("2026-03-29T00:30:00Z")), Some(at("2026-03-30T00:00:00Z")));
     }
 
     #[test]
     fn where_the_end_comes_twice_it_is_the_first_one() {
-        // On 25 October 2026 the hour from 2 to 3 comes twice in Berlin.
+        // On 25 October 2026, the hour from 2 to 3 occurs twice in Berlin.
         let night = hours(22, 2, Tz::Europe__Berlin);
         assert_eq!(night.until(at("2026-10-24T23:30:00Z")), Some(at("2026-10-25T00:00:00Z")));
         assert_eq!(night.until(at("2026-10-25T01:10:00Z")), None, "the second time, too");

@@ -1,4 +1,4 @@
-//! Events as sentences: what follows the actor's name ("Bo approved").
+//! Renders events as sentences that follow the actor's name ("Bo approved").
 
 use super::{DelegationRef, Happening, MemberRef, PolicyRef, TriggerRef};
 use crate::factor::Factor;
@@ -10,8 +10,8 @@ use crate::time::{day_in_words, duration_in_words, length_in_words};
 use chrono::TimeDelta;
 
 impl Happening {
-    /// What the actor did, without the subject: "approved", "requested approval". The subject stands beside it.
-    /// Made whenever an event is shown, and never stored, so these words can change.
+    /// Describes what the actor did: "approved", "requested approval". The event's subject is shown separately. The
+    /// text is rendered on display and never stored, so its wording can change.
     pub fn sentence(&self) -> String {
         let fixed = match self {
             Self::RequestOpened { gate, policies, resubmission_of, triggered_by, .. } => {
@@ -20,7 +20,7 @@ impl Happening {
                 let job = job(triggered_by.as_ref());
                 return match gate {
                     Gate::Pending => t!(events.opened_pending, again, job),
-                    // A freeze alone is told by the event of the bypass.
+                    // If only a freeze was bypassed, the bypass event reports it.
                     Gate::Bypassed if names.is_empty() => t!(events.opened_under_break_glass, again, job),
                     Gate::Bypassed => t!(events.opened_skipping, again, job, policies = names),
                     Gate::Allowed | Gate::Blocked => {
@@ -239,8 +239,8 @@ impl Happening {
         fixed.to_owned()
     }
 
-    /// Who did it where no member did: the executor that reported a result ("The executor of project api"), the provider
-    /// whose groups decide, the server's administrator, or Countersign itself.
+    /// Returns the actor's name for an event that no member caused: the executor that reported a result ("The executor
+    /// of project api"), the identity provider that synced groups, the server's administrator, or Countersign itself.
     pub fn doer(&self) -> String {
         match self {
             Self::RequestSucceeded { executor: Some(of), .. }
@@ -255,7 +255,7 @@ impl Happening {
         }
     }
 
-    /// The free text that belongs to it: a comment, a reason, the detail of a result.
+    /// Returns the event's free text: a comment, a reason or the detail of a result.
     pub fn text(&self) -> Option<&str> {
         let text = match self {
             Self::RequestReviewed { comment, .. }
@@ -272,7 +272,7 @@ impl Happening {
             Self::FollowUpAsked { what, .. } | Self::FollowUpOverdue { what, .. } | Self::FollowUpDone { what, .. } => {
                 what
             }
-            // The sentence says it already.
+            // The sentence already includes the reason.
             Self::RequestFailed { given_up: Some(_), .. } => return None,
             Self::RequestSucceeded { detail, .. } | Self::RequestFailed { detail, .. } => detail,
             _ => return None,
@@ -281,13 +281,13 @@ impl Happening {
     }
 }
 
-/// Who started the job that opened a request, to follow what it did: " for a job that Bo started".
+/// Returns the suffix that names who started the requesting job: " for a job that Bo started".
 pub(super) fn job(triggered_by: Option<&TriggerRef>) -> String {
     let name = triggered_by.map(|by| if by.name.is_empty() { t!(events.unknown_person) } else { &by.name });
     name.map(|name| t!(events.for_job, name)).unwrap_or_default()
 }
 
-/// "the passkey Laptop"; "an authenticator app" where it has the name of its kind.
+/// Describes a second factor: "the passkey Laptop", or "an authenticator app" if it has its default name.
 fn device(factor: Factor, name: &str) -> String {
     let kind = factor.name();
     match factor {
@@ -317,7 +317,7 @@ fn reevaluated(policies: &[PolicyRef], dropped: &[PolicyRef], unconfirmed: &[Mem
     t!(events.reevaluated, changes = newer.chain(freed).chain(again).collect::<Vec<_>>().join(", "))
 }
 
-/// What break-glass skipped: "skipped Production (version 2), the freeze of production".
+/// Lists the checks that break-glass skipped: "skipped Production (version 2), the freeze of production".
 pub(crate) fn bypassed<'a>(
     policies: impl IntoIterator<Item = &'a PolicyRef>,
     freezes: impl IntoIterator<Item = &'a String>,
@@ -328,13 +328,13 @@ pub(crate) fn bypassed<'a>(
     t!(events.skipped, checks = policies.chain(freezes).collect::<Vec<_>>().join(", "))
 }
 
-/// What a freeze in words ("production is frozen: Quarter end") froze, and why.
+/// Splits a freeze message ("production is frozen: Quarter end") into the environment and the reason.
 pub fn frozen(freeze: &str) -> (&str, Option<&str>) {
     let (environment, because) = freeze.split_once(" is frozen").unwrap_or((freeze, ""));
     (environment, because.strip_prefix(": "))
 }
 
-/// What stands in the way, on one line.
+/// Joins the violations' messages into one line.
 pub(super) fn told(violations: &[Violation]) -> String {
     violations.iter().map(|violation| violation.message.as_str()).collect::<Vec<_>>().join("; ")
 }

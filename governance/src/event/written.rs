@@ -1,10 +1,10 @@
-//! What people and programs wrote, as mail and chat quote it.
+//! Converts an event's free text to plain text for quoting in email and chat.
 
 use super::EventKind;
 use crate::markdown::{plain, words};
 
-/// Whether the text of an event is a comment by a person, which is Markdown. Others have the reason or the result of a
-/// request, which [`plain`] tells.
+/// Whether the event's text is a Markdown comment by a person. Other events carry a request's reason or result, which
+/// is rendered with [`plain`].
 pub fn has_comment(kind: EventKind) -> bool {
     matches!(
         kind,
@@ -19,8 +19,8 @@ pub fn has_comment(kind: EventKind) -> bool {
     )
 }
 
-/// The text of an event. Comments are Markdown, and lose its marks; a reason or a result often comes from a commit message
-/// or a log, and stands as it was written.
+/// Converts an event's text to plain text. Comments lose their Markdown formatting. Reasons and results often come from
+/// a commit message or a log, so they aren't parsed as Markdown.
 pub fn written(kind: Option<EventKind>, text: &str) -> String {
     if kind.is_some_and(has_comment) { words(text) } else { plain(text) }
 }

@@ -1,4 +1,4 @@
-//! Which executor carries a request out.
+//! Selects the executor that runs a request.
 
 use crate::action::{Action, Executor};
 use crate::ids::ExecutorId;
@@ -6,27 +6,27 @@ use crate::policy::Place;
 use crate::resources::{Directory, Target};
 use std::collections::BTreeSet;
 
-/// An executor as far as it matters to which requests it carries out.
+/// The executor settings that determine which requests it runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Charge {
     pub id: ExecutorId,
-    /// The project or the cluster that it belongs to.
+    /// The project or cluster that the executor belongs to.
     pub place: Place,
-    /// The actions that it carries out; empty for all that callers would.
+    /// The actions that the executor runs. Empty means all actions that callers would otherwise run.
     pub actions: BTreeSet<Action>,
     pub enabled: bool,
 }
 
 impl Charge {
-    /// Whether it carries an action out, wherever that is aimed at.
+    /// Whether the executor runs this action, regardless of the target.
     pub fn carries_out(&self, action: Action) -> bool {
         let named = self.actions.is_empty() || self.actions.contains(&action);
         self.enabled && named && action.executor() == Executor::Caller
     }
 }
 
-/// The executor in charge of an action on a target. A target that names a cluster is that cluster's affair. Any
-/// other is its project's, and where that has no executor for the action, that of the cluster which hosts the environment.
+/// Returns the executor for an action on a target. A target that names a cluster uses only that cluster's executor. Any
+/// other target uses its project's executor, and falls back to that of the cluster that hosts the environment.
 pub fn in_charge<'a>(
     executors: &'a [Charge],
     action: Action,
@@ -62,7 +62,7 @@ mod tests {
         executor(CLUSTERS, Place::Cluster(EU_1), actions)
     }
 
-    /// What it shows, the executors, the action, the target, and who is in charge.
+    /// A description, the executors, the action, the target and the expected executor.
     type Line<'a> = (&'a str, &'a [Charge], Action, Target, Option<ExecutorId>);
 
     #[test]

@@ -1,4 +1,4 @@
-//! The course of an execution, from the approval to its result. Times and random numbers are passed in.
+//! The state machine of an execution, from approval to result. Callers pass in the current time and retry times.
 
 use crate::Timestamp;
 use crate::time::length_in_words;
@@ -6,13 +6,13 @@ use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
-/// For how long a request is handed over again, unless the executor's time limit is shorter.
+/// The time for which delivery is retried without an acknowledgement, unless the executor's time limit is shorter.
 pub const ACKNOWLEDGED_WITHIN: TimeDelta = TimeDelta::hours(1);
 
-/// The time limits that an executor may have, in minutes.
+/// The allowed range for an executor's time limit, in minutes.
 pub const LIMIT_MINUTES: RangeInclusive<u32> = 1..=1440;
 
-/// The time limit where none is given, in minutes.
+/// The default time limit of an executor.
 pub const LIMIT_DEFAULT: u32 = 60;
 
 /// The state of an execution.
@@ -22,7 +22,7 @@ pub const LIMIT_DEFAULT: u32 = 60;
 pub enum ExecutionState {
     /// The request is approved, but not claimed yet.
     Waiting,
-    /// The request is claimed, and sent until the executor acknowledges it.
+    /// The request is claimed, and is being sent until the executor acknowledges it.
     Sent,
     /// The executor acknowledged the request.
     Acknowledged,
@@ -33,11 +33,11 @@ pub enum ExecutionState {
 }
 
 impl ExecutionState {
-    /// All of them, in the order of a life.
+    /// All states, in lifecycle order.
     pub const ALL: [Self; 6] =
         [Self::Waiting, Self::Sent, Self::Acknowledged, Self::Running, Self::Succeeded, Self::Failed];
 
-    /// The word for it.
+    /// Returns the serialized name.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Waiting => "waiting",
@@ -49,23 +49,23 @@ impl ExecutionState {
         }
     }
 
-    /// Whether nothing more comes of it.
+    /// Whether the execution has finished.
     pub const fn is_final(self) -> bool {
         matches!(self, Self::Succeeded | Self::Failed)
     }
 }
 
-/// How far an execution has come.
+/// The current state and deadline of an execution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Course {
     pub state: ExecutionState,
-    /// From the acknowledgement to the result.
+    /// The time allowed between the acknowledgement and the result.
     pub limit: TimeDelta,
-    /// When it fails unless something comes before: the acknowledgement while it is sent, then the result.
+    /// The time by which the executor must acknowledge (in the `Sent` state) or report a result (in later states).
     pub deadline: Option<Timestamp>,
 }
 
-/// What an executor reports.
+/// The status that an executor reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -76,22 +76,22 @@ pub enum Report {
     Failed,
 }
 
-/// Why an execution failed without a report of its executor.
+/// The reason for an execution failure that the executor didn't report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", tag = "because")]
 pub enum GivenUp {
-    /// Nothing acknowledged the request in time.
+    /// The executor didn't acknowledge the request in time.
     Unacknowledged { minutes: i64 },
-    /// It was acknowledged, and no result came within the time limit.
+    /// The executor acknowledged the request, but reported no result within the time limit.
     Unreported { minutes: i64 },
-    /// The executor wants none of it.
+    /// The executor rejected the request with this HTTP status.
     Refused { status: u16 },
     /// The executor was removed or disabled before it acknowledged the request.
     Removed,
 }
 
 impl GivenUp {
-    /// In words, as a sentence without a full stop: the detail of the result.
+    /// Returns the detail for the failed result, as a sentence without a full stop.
     pub fn says(&self) -> String {
         match self {
             Self::Unacknowledged { minutes } => {
@@ -103,7 +103,8 @@ impl GivenUp {
         }
     }
 
-    /// What Countersign did, to follow its name; `of` says whose executor it is: "project api".
+    /// Describes what Countersign did, as a sentence that follows its name. `place` names the executor's project or
+    /// cluster: "project api".
     pub fn sentence(&self, of: &str) -> String {
         match self {
             Self::Unacknowledged { minutes } => {
@@ -128,47 +129,47 @@ fn in_words(minutes: i64) -> String {
     length_in_words(TimeDelta::minutes(minutes))
 }
 
-/// What follows from an attempt to hand a request over.
+/// The result of an attempt to send a request to its executor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answered {
-    /// The executor has it. Nothing is sent any more.
+    /// The executor has the request, so it isn't sent again.
     Acknowledged(Course),
-    /// It is handed over again, not before this instant; at the deadline nothing is sent any more.
+    /// The request is retried at this time at the earliest. Nothing is sent once the deadline is reached.
     Again(Timestamp),
-    /// The executor wants none of it: the execution failed.
+    /// The executor rejected the request, so the execution failed.
     Refused(GivenUp),
-    /// It was acknowledged or ended meanwhile, so the answer changes nothing.
+    /// The execution was acknowledged or finished in the meantime, so the response is ignored.
     Late,
 }
 
-/// What follows from a report.
+/// The effect of an executor's report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CalledBack {
-    /// The executor is at it.
+    /// The executor is running the request.
     Running(Course),
-    /// The execution ended; whether it succeeded.
+    /// The execution finished. The value is true if it succeeded.
     Ended(bool),
 }
 
-/// The execution has its result already, or its time is over: a report changes nothing any more.
+/// The error for a report that arrives after the execution has finished or timed out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(refusals.callback_spent))]
 pub struct Spent;
 
 impl Course {
-    /// That of a request which was just approved.
+    /// Returns the initial progress of a request that was just approved.
     pub const fn waiting(limit: TimeDelta) -> Self {
         Self { state: ExecutionState::Waiting, limit, deadline: None }
     }
 
-    /// That of a request which was just claimed.
+    /// Moves to the `Sent` state after a claim, and starts the acknowledgement deadline.
     #[must_use]
     pub fn claimed(self, now: Timestamp) -> Self {
         let deadline = now + ACKNOWLEDGED_WITHIN.min(self.limit);
         Self { state: ExecutionState::Sent, deadline: Some(deadline), ..self }
     }
 
-    /// Whether it may be handed over now. Never once the executor has it.
+    /// Whether the request can be sent now. Always false after an acknowledgement.
     pub fn sends(&self, now: Timestamp) -> bool {
         self.state == ExecutionState::Sent && self.overdue(now).is_none()
     }
@@ -177,12 +178,12 @@ impl Course {
         Self { state: ExecutionState::Acknowledged, deadline: Some(now + self.limit), ..self }
     }
 
-    /// What follows from an attempt: `status` is that of the answer, if there was one, `attempts` how often it was
-    /// tried, this time included, and `again` when the next attempt is due if the executor doesn't have it.
+    /// Handles the response to a send attempt. `status` is the HTTP status, if there was a response. `attempts`
+    /// includes this attempt. `retry_at` is the time of the next attempt, if one is needed.
     ///
-    /// Any 2xx acknowledges. Any other 4xx than 408, 425 and 429 says that asking again is of no use (RFC 9110 §15.5),
-    /// where it answers the first attempt. Later it may be about a duplicate, or come from another version of the
-    /// executor, which may be at work already.
+    /// Any 2xx status acknowledges the request. On the first attempt, a 4xx status other than 408, 425 and 429 is a
+    /// permanent rejection (RFC 9110 §15.5). On later attempts it isn't, because it could refer to a duplicate or come
+    /// from another version of the executor, which might already be running the request.
     pub fn answered(self, status: Option<u16>, attempts: u32, now: Timestamp, again: Timestamp) -> Answered {
         if self.state != ExecutionState::Sent {
             return Answered::Late;
@@ -196,10 +197,10 @@ impl Course {
         }
     }
 
-    /// What follows from a report. The first one acknowledges as well.
+    /// Handles a report from the executor. The first report also counts as an acknowledgement.
     ///
-    /// # Errors
-    /// Where nothing was sent yet, it has its result, or its time is over, recorded or not.
+    /// Fails with [`ExecutionClosed`] if nothing was sent yet, the execution has finished, or its deadline has passed
+    /// (even if that isn't recorded yet).
     pub fn called_back(self, report: Report, now: Timestamp) -> Result<CalledBack, Spent> {
         if self.state == ExecutionState::Waiting || self.state.is_final() || self.overdue(now).is_some() {
             return Err(Spent);
@@ -215,7 +216,7 @@ impl Course {
         })
     }
 
-    /// Why it has failed by the passing of time, if it has.
+    /// Returns the reason to give up if the deadline has passed.
     pub fn overdue(&self, now: Timestamp) -> Option<GivenUp> {
         if self.state.is_final() || self.deadline.is_none_or(|deadline| now < deadline) {
             return None;

@@ -1,15 +1,15 @@
-//! Executors: webhooks that carry approved requests out, where the caller would otherwise.
+//! Executors: webhooks that run approved requests in place of the caller.
 //!
-//! An executor belongs to one project or one cluster. Once a request is approved, [`in_charge`] says which one
-//! carries it out, if any. The server claims the request like anyone else, hands it to the executor, and takes its
-//! reports; [`Course`] is how far that has come.
+//! An executor belongs to one project or one cluster. Once a request is approved, [`find_executor`] selects its
+//! executor, if any. The server claims the request like any other caller, sends it to the executor, and accepts the
+//! executor's reports. [`ExecutionProgress`] tracks that process.
 //!
 //! # Rules
 //!
-//! - What Countersign executes itself (docs/rules.md, section 8) has no executor.
-//! - A request is handed over again and again until the first acknowledgement: an answer 2xx, or a report.
-//!   After that nothing is ever sent again, so that nothing runs twice.
-//! - A final report is taken once. What comes after it, or after a deadline, changes nothing.
+//! - Actions that Countersign runs itself (docs/rules.md, section 8) have no executor.
+//! - Delivery is retried until the first acknowledgement, which is a 2xx response or a report. After that, the request
+//!   is never sent again, so nothing runs twice.
+//! - A final report is accepted once. Reports after that, or after a deadline, change nothing.
 
 mod charge;
 mod course;

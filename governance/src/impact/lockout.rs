@@ -1,7 +1,8 @@
-//! Policies that hold up their own removal, or the start of break-glass, although no one could approve that.
+//! Detects lockouts: policies that require approval for their own removal, or for starting break-glass, although no one
+//! could give that approval.
 //!
-//! Who binds such a policy is locked out: the policy can't be taken back before its hours are over, or before more
-//! people can approve. So it is said before the change is made, and made only where that is confirmed.
+//! Such a policy can't be removed until its time window ends or more people can approve. A change that causes a lockout
+//! therefore shows a warning and needs a confirmation.
 
 use super::{Impact, PolicyImpact};
 use crate::Timestamp;
@@ -16,21 +17,21 @@ use crate::policy::{Binding, Change, ChangeSet, Mode, Policy, PolicySet};
 use crate::resources::Target;
 use crate::zone::Tz;
 
-/// How many days ahead it looks: every hour of a week, whatever the hour is now.
+/// The number of days to check. Eight days cover every hour of the week, whatever the current time is.
 const DAYS: u32 = 8;
 
-/// Who reads what a change would lock, before it is made.
+/// The audience of a lockout warning, which determines when one is raised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reader {
-    /// A person: of everything that would be stuck.
+    /// A person, who is warned about every lockout.
     Person,
-    /// A program, which can't answer a question that it doesn't know: only where no way out would be left, since
-    /// neither policies could be changed nor break-glass started.
+    /// A program, which can't answer an unexpected prompt. It's warned only about a total lockout, in which it's
+    /// impossible both to change policies and to start break-glass.
     Program,
 }
 
-/// What would be stuck if `after` were in force, and is not stuck now. Takes a look at every member for each policy that
-/// differs and protects changes of policies or break-glass.
+/// Returns the new lockouts that the policies `after` would cause. Scans all members for each changed policy that
+/// protects policy changes or break-glass.
 pub fn lockout(before: &Facts, after: &PolicySet, reader: Reader, now: Timestamp) -> Impact {
     let later = Facts { policies: after.clone().into(), ..before.clone() };
     let mut policies: Vec<PolicyImpact> = Vec::new();
@@ -48,21 +49,21 @@ pub fn lockout(before: &Facts, after: &PolicySet, reader: Reader, now: Timestamp
     Impact { policies, ..Impact::default() }
 }
 
-/// Whether a policy says something else in another set, or is bound otherwise.
+/// Whether a policy's content or bindings differ between two sets.
 fn differs(id: TemplateId, one: &PolicySet, other: &PolicySet) -> bool {
     one.policy(id) != other.policy(id) || !one.bindings_of(id).eq(other.bindings_of(id))
 }
 
-/// A policy with what it would hold up in vain.
+/// A policy that requires an approval no one can give, with the actions that it blocks.
 struct Stuck<'a> {
     policy: &'a Policy,
-    /// Its own removal, and every change of it.
+    /// Whether the policy blocks its own removal and all changes to itself.
     changes: bool,
     break_glass: bool,
-    /// When, within the next days.
+    /// The periods within [`LOOKAHEAD_DAYS`] in which the policy applies.
     spans: Vec<Span>,
     zone: Tz,
-    /// What is missing.
+    /// The requirements that can't be met.
     why: Vec<String>,
 }
 
@@ -85,7 +86,7 @@ impl<'a> Stuck<'a> {
         (!stuck.spans.is_empty()).then_some(stuck)
     }
 
-    /// Whether it held up all that another version of the policy holds up, at the same times.
+    /// Whether this lockout includes everything that another version of the policy blocks, at all the same times.
     fn holds(&self, other: &Stuck<'_>) -> bool {
         let within = |span: &Span| self.spans.iter().any(|own| own.from.at <= span.from.at && span.to.at <= own.to.at);
         self.policy.id == other.policy.id
@@ -117,7 +118,7 @@ impl<'a> Stuck<'a> {
     }
 }
 
-/// Whether at some time neither policies can be changed nor break-glass started.
+/// Whether there's a time at which both changing policies and starting break-glass are impossible.
 fn no_way_out(facts: &Facts, now: Timestamp) -> bool {
     let (mut changes, mut starts): (Vec<Span>, Vec<Span>) = Default::default();
     for policy in &facts.policies.policies {
@@ -133,8 +134,8 @@ fn no_way_out(facts: &Facts, now: Timestamp) -> bool {
     changes.iter().any(|change| starts.iter().any(|start| meet(change, start)))
 }
 
-/// What is missing for everyone who may ask for an action; `None` where somebody's request could be approved, or
-/// where nobody may ask.
+/// Explains why no one's request for the action could be approved. Returns `None` if someone's could, or if no one can
+/// request the action.
 fn in_vain(supply: &Supply<'_>, action: Action, roster: &Roster) -> Option<Vec<String>> {
     let askers = roster.members().map(|member| member.id).filter(|id| roster.may_ask_for(*id, action));
     let mut first = None;
@@ -148,7 +149,7 @@ fn in_vain(supply: &Supply<'_>, action: Action, roster: &Roster) -> Option<Vec<S
     first
 }
 
-/// Whether a change of a policy passes the gate of the policy itself.
+/// Whether the policy applies to changes of itself.
 fn gates_its_removal(policy: &Policy, facts: &Facts) -> bool {
     policy.template.protects(Action::EnvironmentPolicyUpdate)
         && ChangeSet::from(Change::Archive { policy: policy.id })
@@ -157,7 +158,7 @@ fn gates_its_removal(policy: &Policy, facts: &Facts) -> bool {
             .any(|target| gates(policy, Action::EnvironmentPolicyUpdate, target, facts))
 }
 
-/// Whether a policy is enforced for an action on a target, at some time.
+/// Whether the policy is enforced for an action on a target, ignoring time conditions.
 fn gates(policy: &Policy, action: Action, target: &Target, facts: &Facts) -> bool {
     let here = |binding: &Binding| binding.mode == Mode::Enforce && binding.place.holds(target, &facts.directory);
     policy.template.protects(action)

@@ -1,4 +1,4 @@
-//! What a change of membership makes impossible that was possible before, and which approvals it undoes.
+//! Previews the impact of a membership change: which policies and requests it blocks, and which approvals it undoes.
 
 mod lockout;
 
@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-/// Policies and requests that a change would block, and members whom it would move without naming them.
+/// The policies and requests that a change would block, and the members that it would affect indirectly.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -35,12 +35,12 @@ pub struct Impact {
 pub struct MemberImpact {
     pub id: MemberId,
     pub name: String,
-    /// "joins SRE", "loses the org role tech-lead".
+    /// Descriptions of the changes, such as "joins SRE" or "loses the org role tech-lead".
     pub changes: Vec<String>,
 }
 
 impl MemberImpact {
-    /// What changes between two states of a member.
+    /// Describes the differences in a member's teams and org roles.
     pub fn between(before: &Member, after: &Member, roster: &Roster) -> Self {
         let joins = after.teams.difference(&before.teams).map(|id| t!(impact.joins_team, team = roster.team_name(*id)));
         let leaves =
@@ -54,7 +54,7 @@ impl MemberImpact {
     }
 }
 
-/// A policy whose requests, or some of them, no one could approve anymore.
+/// A policy for which some or all requests could no longer be approved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -71,26 +71,26 @@ pub struct PolicyImpact {
 pub struct RequestImpact {
     pub id: RequestId,
     pub number: u64,
-    /// "#42 release.deploy to api / production".
+    /// A description of the request, such as "#42 release.deploy to api / production".
     pub subject: String,
     pub reasons: Vec<String>,
 }
 
-/// An approved request that would go back to pending. It's no part of an [`Impact`], because it needs no confirmation.
+/// An approved request that would go back to pending. Not part of an [`Impact`], because it needs no confirmation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReopenedRequest {
     pub id: RequestId,
-    /// "#42 release.deploy to api / production".
+    /// A description of the request, such as "#42 release.deploy to api / production".
     pub subject: String,
-    /// What each policy would need again.
+    /// The approvals that each policy would need again.
     pub needs: Vec<String>,
 }
 
-/// An approved request that would expire with its break-glass session. It needs no confirmation either.
+/// An approved request that would expire with its break-glass session. Needs no confirmation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExpiringRequest {
     pub id: RequestId,
-    /// "#42 release.deploy to api / production".
+    /// A description of the request, such as "#42 release.deploy to api / production".
     pub subject: String,
 }
 
@@ -100,12 +100,12 @@ impl Impact {
         !self.blocks() && self.members.is_empty()
     }
 
-    /// Whether something becomes impossible.
+    /// Whether the change blocks any policy or request.
     pub fn blocks(&self) -> bool {
         !self.policies.is_empty() || !self.requests.is_empty()
     }
 
-    /// What the change would do, in a few words.
+    /// Returns a short summary of the impact.
     pub fn says(&self) -> String {
         if self.blocks() || self.members.is_empty() {
             return t!(impact.blocks_approvals).to_owned();
@@ -113,14 +113,15 @@ impl Impact {
         t!(impact.updates_members, count = self.members.len())
     }
 
-    /// What a confirmation names: who confirms has seen exactly this.
+    /// Returns the digest that a confirmation must quote, which proves that the user saw exactly this impact.
     pub fn digest(&self) -> Digest {
         let mut text = String::new();
         let mut line = |kind: &str, id: &dyn fmt::Display, reasons: &[String]| {
-            // Quoted, so that no reason can pass for two.
+            // Reasons are quoted, so one reason can't be mistaken for two.
             text.push_str(&format!("{kind} {id} {reasons:?}\n"));
         };
-        // By name: a policy that is created by the change itself gets another id when the change is sent again.
+        // Policies are hashed by name, because one that the change creates gets a new ID when the change is
+        // resubmitted.
         self.policies.iter().for_each(|policy| line("policy", &format!("{:?}", policy.name), &policy.reasons));
         self.requests.iter().for_each(|request| line("request", &request.id, &request.reasons));
         self.members.iter().for_each(|member| line("member", &member.id, &member.changes));
@@ -128,8 +129,8 @@ impl Impact {
     }
 }
 
-/// Whether `after` takes something from anyone: their activity, a team, a role, a permission of a
-/// role. Otherwise nothing becomes impossible, since more approvers never un-satisfy a policy.
+/// Whether `after` deactivates a member, removes one from a team or role, or removes a permission from a role. Other
+/// changes can't block anything, because more approvers never make a policy unsatisfiable.
 pub fn takes(before: &Roster, after: &Roster) -> bool {
     let member_loses = before.members().any(|old| {
         let new = after.member(old.id);
@@ -144,11 +145,10 @@ pub fn takes(before: &Roster, after: &Roster) -> bool {
     member_loses || role_loses
 }
 
-/// Compares two rosters over the policies that some binding enforces and the pending ones of these
-/// requests, each by the versions frozen on it.
+/// Returns the enforced policies and pending requests that could be approved with the roster `before`, but not with
+/// `after`. Requests are checked against the policy versions that were frozen on them.
 ///
-/// A version is counted once for each roster, and asked once for each requester whom it leaves out,
-/// however many requests it gates.
+/// Each policy version is analyzed once per roster and once per excluded requester, however many requests use it.
 pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Request]) -> Impact {
     let enforced = set.bindings.iter().filter(|binding| binding.mode == Mode::Enforce);
     let enforced: BTreeSet<TemplateId> = enforced.map(|binding| binding.policy).collect();
@@ -181,7 +181,7 @@ pub fn impact(before: &Roster, after: &Roster, set: &PolicySet, requests: &[Requ
     Impact { policies, requests: impossible, members: Vec::new() }
 }
 
-/// Those of these requests that are approved, and whose approvals suffice `before` a change of people but not `after` it.
+/// Returns the approved requests whose approvals suffice with the roster `before`, but not with `after`.
 /// [`Request::reopen`] sets them back to pending.
 pub fn reopened(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<ReopenedRequest> {
     let mut blocked = Blocked::by(after);
@@ -206,15 +206,15 @@ pub fn reopened(before: &Roster, after: &Roster, requests: &[Request]) -> Vec<Re
     found
 }
 
-/// Those of a break-glass session's requests that expire if it ends now, by [`Request::lose_session`].
+/// Returns the requests of a break-glass session that [`Request::lose_session`] would expire if the session ended now.
 pub fn expiring(requests: Vec<Request>, now: Timestamp) -> Vec<ExpiringRequest> {
     let approved = requests.into_iter().filter(|request| request.state_at(now) == StateName::Approved);
     let lost = approved.filter_map(|request| request.lose_session(now));
     lost.map(|lost| ExpiringRequest { id: lost.request.id, subject: lost.request.subject() }).collect()
 }
 
-/// Which policies no one could satisfy by one roster. Quick for thousands of requests, so it can find the few that
-/// [`impact`] has to see.
+/// A cache of which policies are unsatisfiable with a given roster. Fast enough to filter thousands of requests down to
+/// the few that [`impact`] needs.
 pub struct Blocked<'a> {
     roster: &'a Roster,
     versions: BTreeMap<(TemplateId, u32), Judged<'a>>,
@@ -225,19 +225,19 @@ impl<'a> Blocked<'a> {
         Self { roster, versions: BTreeMap::new() }
     }
 
-    /// Whether no one could satisfy a policy on a request of these requesters.
+    /// Whether no one could satisfy the policy for a request by these requesters.
     pub fn has(&mut self, policy: &'a Policy, requesters: Requesters) -> bool {
         !self.judged(policy).reasons(requesters).is_empty()
     }
 
-    /// Versions never change, so all requests that wait for one share its answers.
+    /// Returns the cached analysis of a policy version. Versions are immutable, so all requests can share it.
     fn judged(&mut self, policy: &'a Policy) -> &mut Judged<'a> {
         let roster = self.roster;
         self.versions.entry((policy.id, policy.version)).or_insert_with(|| Judged::new(policy, roster))
     }
 }
 
-/// A version of a policy by one roster, with what it has answered.
+/// The approver pool of one policy version, with cached results for each set of requesters.
 struct Judged<'a> {
     supply: Supply<'a>,
     answers: BTreeMap<Requesters, Vec<String>>,
@@ -248,8 +248,8 @@ impl<'a> Judged<'a> {
         Self { supply: Supply::new(policy, roster), answers: BTreeMap::new() }
     }
 
-    /// Why nobody could finish a request by this member. All whom it does not leave out share one
-    /// answer.
+    /// Explains why no one could approve a request by these requesters. Requesters who don't shrink the pool share one
+    /// cache entry.
     fn reasons(&mut self, requester: Requesters) -> &[String] {
         let Self { supply, answers } = self;
         let left_out = requester.filter(|id| !supply.leaves_nobody_out(id));

@@ -7,14 +7,14 @@ use std::str::FromStr;
 /// A range of ages. Each pending request is in exactly one of [`Age::ALL`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Age {
-    /// Its name in a link.
+    /// The range's name in URLs.
     pub word: &'static str,
     from_hours: u32,
     until_hours: Option<u32>,
 }
 
 impl Age {
-    /// All of them, the youngest first.
+    /// All ranges, youngest first.
     pub const ALL: [Self; 5] = [
         Self { word: "0-1h", from_hours: 0, until_hours: Some(1) },
         Self { word: "1-4h", from_hours: 1, until_hours: Some(4) },
@@ -23,7 +23,6 @@ impl Age {
         Self { word: "over-7d", from_hours: 7 * 24, until_hours: None },
     ];
 
-    /// The minimum age.
     pub fn min_seconds(self) -> u64 {
         u64::from(self.from_hours) * 3600
     }
@@ -33,7 +32,7 @@ impl Age {
         self.until_hours.map(|hours| u64::from(hours) * 3600)
     }
 
-    /// When requests of this age were opened.
+    /// Returns the period in which requests of this age were opened.
     pub fn opened(self, now: Timestamp) -> OpenedBetween {
         let ago = |hours: u32| now - TimeDelta::hours(i64::from(hours));
         // Another server's clock can be ahead, so the youngest range has no end.
@@ -51,14 +50,13 @@ impl FromStr for Age {
 /// Bounds for the time at which a request was opened. An absent bound doesn't restrict.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OpenedBetween {
-    /// Not included.
+    /// The exclusive lower bound.
     pub after: Option<Timestamp>,
-    /// Included.
+    /// The inclusive upper bound.
     pub through: Option<Timestamp>,
 }
 
 impl OpenedBetween {
-    /// Whether a time is within the bounds.
     pub fn contains(self, at: Timestamp) -> bool {
         self.after.is_none_or(|after| at > after) && self.through.is_none_or(|through| at <= through)
     }

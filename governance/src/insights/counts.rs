@@ -1,4 +1,4 @@
-//! What is counted of a day, and of several days together.
+//! Request statistics for one day, which can be merged across days.
 
 use super::story::{End, Ended};
 use super::{Histogram, QUICK_SECONDS};
@@ -8,19 +8,19 @@ use crate::state::Verdict;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How many pairs of people are kept of a day: those with the most approvals.
+/// The maximum number of requester-approver pairs stored per day. Pairs with the most approvals are kept.
 const PAIRS_KEPT: usize = 300;
 
-/// From how many approvals on a pattern is worth a look.
+/// The minimum number of approvals for a pattern to be reported.
 const PATTERN: u64 = 3;
 
-/// How long requests waited.
+/// Histograms of how long requests waited.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Waits {
-    /// Until the first review.
+    /// The time until the first review.
     pub review: Histogram,
-    /// Until they were approved or rejected.
+    /// The time until approval or rejection.
     pub decision: Histogram,
 }
 
@@ -32,34 +32,35 @@ impl Waits {
         self.decision.add(ended.seconds);
     }
 
-    /// Adds those of another one.
     pub fn merge(&mut self, other: &Self) {
         self.review.merge(&other.review);
         self.decision.merge(&other.decision);
     }
 }
 
-/// What one member did.
+/// One member's request and approval counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Person {
-    /// Their own requests that were approved.
+    /// The number of the member's own requests that were approved.
     pub requests: u64,
-    /// Requests of others that were approved, among others by them.
+    /// The number of approvals that the member gave to other people's requests that ended up approved.
     pub approvals: u64,
-    /// Of these, the approvals within [`QUICK_SECONDS`] of the request.
+    /// The number of those approvals given within [`QUICK_SECONDS`] of the request.
     pub quick: u64,
 }
 
-/// What is counted.
+/// Aggregated request statistics for one or more days.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Counts {
+    /// The number of requests for each way of ending.
     pub ends: BTreeMap<End, u64>,
+    /// The waiting times of all decided requests.
     pub all: Waits,
     pub projects: BTreeMap<ProjectId, Waits>,
     pub policies: BTreeMap<TemplateId, Waits>,
-    /// By the teams of those who reviewed.
+    /// The waiting times, grouped by the reviewers' teams.
     pub teams: BTreeMap<TeamId, Waits>,
     pub people: BTreeMap<MemberId, Person>,
     /// For each requester, how many of their requests each approver approved.
@@ -77,12 +78,13 @@ pub struct Quick {
 /// Two members who approved most of each other's requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pair {
-    /// For each: how many requests they had approved, and how many of these by the other one.
+    /// For each member: their ID, the number of their approved requests, and how many of those the other member
+    /// approved.
     pub sides: [(MemberId, u64, u64); 2],
 }
 
 impl Counts {
-    /// Counts a request that ended.
+    /// Adds a finished request to the statistics.
     pub fn add(&mut self, ended: &Ended, roster: &Roster) {
         *self.ends.entry(ended.end).or_default() += 1;
         if !ended.end.decided() {
@@ -117,7 +119,6 @@ impl Counts {
         }
     }
 
-    /// Adds what another one has counted.
     pub fn merge(&mut self, other: &Self) {
         for (end, count) in &other.ends {
             *self.ends.entry(*end).or_default() += count;
@@ -140,7 +141,7 @@ impl Counts {
         }
     }
 
-    /// Drops the rarest pairs where there are very many, so that a day takes little space.
+    /// Drops the rarest pairs above [`MAX_PAIRS_PER_DAY`], to limit the stored size of a day.
     pub fn keep_few_pairs(&mut self) {
         let mut counts: Vec<u64> = self.pairs.values().flat_map(|approvers| approvers.values().copied()).collect();
         if counts.len() <= PAIRS_KEPT {
@@ -148,7 +149,7 @@ impl Counts {
         }
         counts.sort_unstable_by(|a, b| b.cmp(a));
         let least = counts[PAIRS_KEPT];
-        // Of those that are as rare as this, some fit in.
+        // Pairs exactly at the cutoff fill the remaining room.
         let mut room = PAIRS_KEPT - counts.partition_point(|count| *count > least);
         for approvers in self.pairs.values_mut() {
             approvers.retain(|_, count| {
@@ -160,12 +161,12 @@ impl Counts {
         self.pairs.retain(|_, approvers| !approvers.is_empty());
     }
 
-    /// How many requests ended so.
+    /// Returns the number of requests that ended in this way.
     pub fn ended(&self, end: End) -> u64 {
         self.ends.get(&end).copied().unwrap_or_default()
     }
 
-    /// Members who approved several requests within [`QUICK_SECONDS`], the most first.
+    /// Returns the members who approved several requests within [`QUICK_SECONDS`], highest count first.
     pub fn quick(&self) -> Vec<Quick> {
         let people = self.people.iter().filter(|(_, person)| person.quick >= PATTERN);
         let quick = |(member, person): (&MemberId, &Person)| Quick {
@@ -178,7 +179,8 @@ impl Counts {
         found
     }
 
-    /// Members who approved at least four of five requests of each other, and several, the most first.
+    /// Returns the pairs of members who approved several, and at least 80%, of each other's requests. Highest count
+    /// first.
     pub fn pairs(&self) -> Vec<Pair> {
         let side = |requester: MemberId, approver: MemberId| {
             let approved = *self.pairs.get(&requester)?.get(&approver)?;
@@ -187,7 +189,7 @@ impl Counts {
         };
         let both = |one: MemberId, other: MemberId| Some(Pair { sides: [side(one, other)?, side(other, one)?] });
         let known = self.pairs.iter().flat_map(|(one, others)| others.keys().map(|other| (*one, *other)));
-        // Each pair once, and nobody with themselves.
+        // List each pair once, and don't pair members with themselves.
         let mut found: Vec<Pair> =
             known.filter(|(one, other)| one < other).filter_map(|(one, other)| both(one, other)).collect();
         found.sort_by_key(|pair| std::cmp::Reverse(pair.sides.iter().map(|(.., approved)| approved).sum::<u64>()));
@@ -195,13 +197,13 @@ impl Counts {
     }
 }
 
-/// The teams whose members reviewed a request.
+/// Returns the teams whose members reviewed the request.
 pub fn teams(ended: &Ended, roster: &Roster) -> BTreeSet<TeamId> {
     let reviewers = ended.reviews.keys().filter_map(|member| roster.member(*member));
     reviewers.flat_map(|member| member.teams.iter().copied()).collect()
 }
 
-/// The approvals of others, each with its seconds since the opening.
+/// Returns the approvers other than the requester, each with the seconds from opening to their approval.
 pub fn approvals(ended: &Ended) -> impl Iterator<Item = (MemberId, u64)> {
     let requester = ended.requester;
     let others = ended.reviews.iter().filter(move |(member, _)| Some(**member) != requester);

@@ -1,47 +1,45 @@
-//! Lengths of time, counted in fine buckets.
+//! A log-scale histogram of durations.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Each doubling of a length has so many buckets. So a length is off by 3 % at most; below 32 seconds it is exact.
+/// The histogram's resolution. Durations are accurate to about 3%, and exact below 32 seconds.
 const FINE: u64 = 16;
 
-/// How many lengths there are of about each size.
+/// The number of durations in each bucket.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Histogram(BTreeMap<u16, u64>);
 
 impl Histogram {
-    /// Counts a length.
+    /// Records a duration.
     pub fn add(&mut self, seconds: u64) {
         *self.0.entry(bucket(seconds)).or_default() += 1;
     }
 
-    /// Counts what another one has counted.
     pub fn merge(&mut self, other: &Self) {
         for (bucket, count) in &other.0 {
             *self.0.entry(*bucket).or_default() += count;
         }
     }
 
-    /// How many lengths were counted.
+    /// Returns the number of recorded durations.
     pub fn count(&self) -> u64 {
         self.0.values().sum()
     }
 
-    /// Whether none was.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The length that so many of a hundred don't exceed. For 50 it's the median: of an even number, the mean of the two in the
-    /// middle. `None` where nothing was counted.
+    /// Returns a percentile in seconds, or `None` if the histogram is empty. The median of an even number of durations
+    /// is the mean of the middle two.
     pub fn percentile(&self, of_hundred: u64) -> Option<u64> {
         let lower = self.nth((self.count() * of_hundred).div_ceil(100).max(1))?;
         Some(if of_hundred == 50 { lower.midpoint(self.nth(self.count() / 2 + 1)?) } else { lower })
     }
 
-    /// Counts from 1, the shortest first.
+    /// Returns the duration at a 1-based rank, shortest first.
     fn nth(&self, wanted: u64) -> Option<u64> {
         let mut seen = 0;
         let reached = self.0.iter().find(|(_, count)| {
@@ -57,7 +55,7 @@ fn bucket(seconds: u64) -> u16 {
     u16::try_from(u64::from(shift) * FINE + (seconds >> shift)).unwrap_or(u16::MAX)
 }
 
-/// The length in the middle of a bucket.
+/// Returns the duration in the middle of a bucket, in seconds.
 fn middle(bucket: u16) -> u64 {
     let bucket = u64::from(bucket);
     let shift = (bucket / FINE).saturating_sub(1).min(59);

@@ -1,5 +1,5 @@
-//! What is counted of decided requests: how long they waited, and who decided. From days of such counts, figures of any
-//! period are made, however many requests there were.
+//! Statistics about finished requests: how long they waited, and who decided them. Daily counts are merged into the
+//! figures for any period, so the cost doesn't depend on the number of requests.
 
 mod age;
 mod counts;
@@ -13,5 +13,5 @@ pub use histogram::Histogram;
 pub use period::{Period, Span};
 pub use story::{End, Ended, STORY, Told};
 
-/// An approval is quick within so many seconds after its request was created. When the approver viewed it isn't known.
+/// The time after a request's creation within which an approval counts as quick. The time of viewing isn't known.
 pub const QUICK_SECONDS: u64 = 10;

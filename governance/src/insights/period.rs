@@ -1,4 +1,4 @@
-//! Periods of whole days, each divided into steps of the same length.
+//! Reporting periods of whole days, each divided into steps of equal length.
 
 use chrono::{Days, NaiveDate};
 use serde::{Deserialize, Serialize};
@@ -19,10 +19,10 @@ pub enum Period {
 }
 
 impl Period {
-    /// All of them, the shortest first.
+    /// All periods, shortest first.
     pub const ALL: [Self; 3] = [Self::Week, Self::Month, Self::Quarter];
 
-    /// The word for it, as it stands in an address.
+    /// Returns the name used in URLs.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Week => "week",
@@ -31,7 +31,7 @@ impl Period {
         }
     }
 
-    /// How many steps it has, and how many days each of them.
+    /// Returns the number of steps, and the number of days per step.
     const fn steps(self) -> (u64, u64) {
         match self {
             Self::Week => (7, 1),
@@ -40,13 +40,14 @@ impl Period {
         }
     }
 
-    /// The days of the period that ends with this one.
+    /// Returns the date range of the period that ends on `last`.
     pub fn until(self, last: NaiveDate) -> Span {
         let (steps, days) = self.steps();
         Span::ending(last, steps * days)
     }
 
-    /// Its steps, the first one first. Their lengths are the same, so that they can be compared.
+    /// Returns the steps of the period that ends on `last`, oldest first. They have equal lengths, so they're
+    /// comparable.
     pub fn steps_until(self, last: NaiveDate) -> Vec<Span> {
         let (steps, days) = self.steps();
         let ends = (0..steps).rev().map(|back| last.checked_sub_days(Days::new(back * days)).unwrap_or(last));
@@ -61,7 +62,7 @@ impl FromStr for Period {
     }
 }
 
-/// Days that follow each other, the last one included.
+/// An inclusive range of dates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Span {
     pub from: NaiveDate,
@@ -73,7 +74,6 @@ impl Span {
         Self { from: last.checked_sub_days(Days::new(days - 1)).unwrap_or(last), until: last }
     }
 
-    /// Whether a day is one of them.
     pub fn holds(&self, day: NaiveDate) -> bool {
         self.from <= day && day <= self.until
     }

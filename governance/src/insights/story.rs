@@ -1,4 +1,4 @@
-//! What the events of a request tell of its way to a decision.
+//! Derives how a request's wait for approval ended from the request's events.
 
 use crate::Timestamp;
 use crate::event::{EventKind, Happening};
@@ -8,7 +8,7 @@ use crate::state::{Basis, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The kinds of events that matter here.
+/// The event kinds that [`FinishedWait::from_events`] needs.
 pub const STORY: [EventKind; 7] = [
     EventKind::RequestOpened,
     EventKind::RequestReviewed,
@@ -19,7 +19,7 @@ pub const STORY: [EventKind; 7] = [
     EventKind::RequestExpired,
 ];
 
-/// An event of a request.
+/// An event in a request's history.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Told {
     pub sequence: i64,
@@ -29,7 +29,7 @@ pub struct Told {
     pub happening: Happening,
 }
 
-/// How the wait for approvals ended.
+/// The way in which a wait for approval ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum End {
@@ -40,7 +40,7 @@ pub enum End {
 }
 
 impl End {
-    /// The kinds of events that can tell of it.
+    /// The event kinds that can end a wait.
     pub const KINDS: [EventKind; 4] = [
         EventKind::RequestApproved,
         EventKind::RequestRejected,
@@ -48,34 +48,34 @@ impl End {
         EventKind::RequestExpired,
     ];
 
-    /// Whether people decided.
+    /// Whether reviewers decided the request.
     pub const fn decided(self) -> bool {
         matches!(self, Self::Approved | Self::Rejected)
     }
 }
 
-/// A request that waited for approvals, when it did so no longer for the first time.
+/// A summary of a request's first wait for approval, after that wait has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ended {
-    /// The event that tells of the end.
+    /// The sequence number of the event that ended the wait.
     pub sequence: i64,
     pub at: Timestamp,
     pub end: End,
     pub requester: Option<MemberId>,
     pub project: Option<ProjectId>,
-    /// The policies that required approval when it was opened.
+    /// The policies that required approval when the request was opened.
     pub policies: BTreeSet<TemplateId>,
-    /// Seconds until it ended.
+    /// The seconds from opening until the wait ended.
     pub seconds: u64,
-    /// Seconds until the first review, if there was one.
+    /// The seconds from opening until the first review, if there was one.
     pub first_review: Option<u64>,
-    /// The reviews that counted at the end, each with its seconds since the opening.
+    /// The reviews that counted at the end, each with the seconds since the request was opened.
     pub reviews: BTreeMap<MemberId, (Verdict, u64)>,
 }
 
 impl Ended {
-    /// Reads the events of one request in their order. `None` while it waits, and where it never waited for people:
-    /// no policy required approval, or break-glass skipped it.
+    /// Summarizes the ordered events of one request. Returns `None` if the request is still waiting, or if it never
+    /// waited for people because no policy required approval or break-glass skipped it.
     pub fn of(story: &[Told]) -> Option<Self> {
         let mut events = story.iter();
         let (opened, policies, triggered_by) = events.find_map(|told| match &told.happening {
@@ -84,7 +84,7 @@ impl Ended {
             }
             _ => None,
         })?;
-        // Who started a job counts as the requester, not the token's owner.
+        // The member who started a job counts as the requester, not the token's owner.
         let requester = triggered_by.as_ref().and_then(|by| by.id).or(opened.by);
         let since = |at: Timestamp| u64::try_from((at - opened.at).num_seconds()).unwrap_or_default();
         let mut first_review = None;
@@ -101,7 +101,7 @@ impl Ended {
                     continue;
                 }
                 Happening::RequestApproved { basis: Basis::Quorum } => End::Approved,
-                // Nobody decided this.
+                // No reviewer decided this request.
                 Happening::RequestApproved { .. } => return None,
                 Happening::RequestRejected => End::Rejected,
                 Happening::RequestCancelled { .. } => End::Cancelled,

@@ -11,7 +11,8 @@ const MAX_COMMAND_BYTES: usize = 64 * 1024;
 /// No UTF-8 text starts with 0xFF, so no payload can have the digest of a request with bound inputs.
 const DIGEST_PREFIX: &[u8] = b"\xffcountersign-bound-v1\n";
 
-/// What the approval covers besides the payload. Approvers see it, and it's part of the request's digest.
+/// The files and command that the approval covers besides the payload. Approvers see them, and they're part of the
+/// request's digest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
@@ -43,10 +44,7 @@ impl BoundInputs {
         self.files.is_empty() && self.command.is_empty()
     }
 
-    /// Checks the limits.
-    ///
-    /// # Errors
-    /// The fields below `bound` that can't be accepted.
+    /// Validates the size limits. Errors are reported for fields under `bound`.
     pub fn check(&self) -> Result<(), FieldErrors> {
         let mut errors = FieldErrors::default();
         if self.files.len() > MAX_FILES {
@@ -63,7 +61,7 @@ impl BoundInputs {
         errors.or(())
     }
 
-    /// Returns the digest of a request with these inputs and a payload that has this digest.
+    /// Combines the payload's digest with these inputs into the request's digest.
     pub fn digest_with(&self, payload: Digest) -> Digest {
         if self.is_empty() {
             return payload;
@@ -72,7 +70,7 @@ impl BoundInputs {
         Digest::of([DIGEST_PREFIX, format!("{payload}\n{inputs}").as_bytes()].concat())
     }
 
-    /// The command as you would type it in a shell, so that the limits of its arguments can be seen.
+    /// Returns the command with shell quoting, so the boundaries between arguments are visible.
     pub fn command_line(&self) -> String {
         let is_plain = |character: char| character.is_ascii_alphanumeric() || "-_./:=@%+,".contains(character);
         let quoted = |argument: &String| {

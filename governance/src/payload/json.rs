@@ -1,6 +1,7 @@
-//! JSON whose numbers keep the digits with which they were written.
+//! JSON that preserves all digits of its numbers.
 //!
-//! [`serde_json::Value`] rounds what fits into neither a double nor 64 bits, so that different payloads would become one.
+//! [`serde_json::Value`] rounds numbers that fit neither a double nor a 64-bit integer, which would make different
+//! payloads equal.
 
 use super::number;
 use serde::de::{DeserializeOwned, Error as _};
@@ -11,32 +12,32 @@ use std::borrow::Cow;
 use std::iter::Peekable;
 use std::str::FromStr;
 
-/// The deepest nesting that is read.
 const DEPTH_MOST: usize = 128;
 
-/// The largest indented text, in bytes. Without indentation a text grows to three times its size at most.
+/// Larger output is formatted without indentation, which at most triples the size of the input.
 const INDENTED_MOST: usize = 16 * 1024 * 1024;
 
-/// A JSON value: the keys of each object once and in order (RFC 8785 §3.2.3), numbers as they were written, and no
-/// spaces in between.
+/// A normalized JSON value: unique, sorted object keys (RFC 8785 §3.2.3), no whitespace, and numbers exactly as
+/// written.
 #[derive(Clone, Debug, Serialize)]
 #[serde(transparent)]
 pub struct ExactJson(Box<RawValue>);
 
-/// Why a text is no payload in JSON.
+/// The reason why a text isn't a valid JSON payload.
 #[derive(Debug, thiserror::Error)]
 pub enum JsonError {
     #[error(transparent)]
     Syntax(#[from] serde_json::Error),
-    /// People would read one of the two values, and a program take the other.
+    /// An object has a duplicate key, so a person and a program could read different values.
     #[error("{}", t!(payloads.key_twice, key = .0))]
     Twice(String),
+    /// The nesting exceeds the depth limit.
     #[error("{}", t!(payloads.too_deep, max = DEPTH_MOST))]
     Deep,
 }
 
 impl JsonError {
-    /// The same error with the place of the value in which it is, such as `spec` or `[2]`.
+    /// Prepends a path segment, such as `spec` or `[2]`, to the error's location.
     fn within(self, place: &str) -> Self {
         match self {
             Self::Twice(key) if key.starts_with('[') => Self::Twice(format!("{place}{key}")),
@@ -53,32 +54,29 @@ impl ExactJson {
         Ok(Self(RawValue::from_string(out)?))
     }
 
-    /// The value as JSON without spaces.
+    /// Returns the compact JSON text.
     pub fn as_str(&self) -> &str {
         self.0.get()
     }
 
-    /// The value as a type of its own.
-    ///
-    /// # Errors
-    /// The value has another form.
+    /// Deserializes the value into `T`.
     pub fn read<T: DeserializeOwned>(&self) -> serde_json::Result<T> {
         serde_json::from_str(self.as_str())
     }
 
-    /// The text that a digest is of: RFC 8785, with all digits of every number (docs/payload-digest.md).
+    /// Returns the text that digests cover: RFC 8785, but with all digits of every number (docs/payload-digest.md).
     pub fn canonical(&self) -> String {
         let spelled = |token| if is_number(token) { number::canonical(token) } else { Cow::Borrowed(token) };
         Tokens(self.as_str()).map(spelled).collect()
     }
 
-    /// The text that a digest was of before numbers kept their digits: RFC 8785 with doubles. `None` where a number is
-    /// too large for one.
+    /// Returns the text that digests covered in earlier releases: RFC 8785 with numbers rounded to doubles. `None` if a
+    /// number is too large for a double.
     pub fn rounded(&self) -> Option<Vec<u8>> {
         serde_json_canonicalizer::to_vec(&self.read::<Value>().ok()?).ok()
     }
 
-    /// The numbers that neither a 64-bit integer nor a double holds exactly, each rounded to a double.
+    /// Returns the numbers that fit neither a 64-bit integer nor a double exactly, each rounded to a double.
     pub fn rounded_numbers(&self) -> impl Iterator<Item = f64> {
         let is_integer = |token: &str| token.parse::<i64>().is_ok() || token.parse::<u64>().is_ok();
         Tokens(self.as_str()).filter(move |token| is_number(token) && !is_integer(token)).filter_map(|token| {
@@ -87,7 +85,7 @@ impl ExactJson {
         })
     }
 
-    /// The value with one item or field a line.
+    /// Pretty-prints the value with one item or field per line.
     pub fn indented(&self) -> String {
         self.lines(2, INDENTED_MOST).or_else(|| self.lines(0, usize::MAX)).unwrap_or_default()
     }
@@ -127,7 +125,7 @@ impl ExactJson {
         Some(out)
     }
 
-    /// How many lists and objects are within each other.
+    /// Returns the maximum nesting depth of arrays and objects.
     pub fn depth(&self) -> usize {
         let (mut depth, mut deepest) = (0_usize, 0);
         for token in Tokens(self.as_str()) {
@@ -158,7 +156,7 @@ impl Eq for ExactJson {}
 impl FromStr for ExactJson {
     type Err = JsonError;
 
-    /// Reads a file: a byte order mark at its beginning is no part of the value.
+    /// Parses the contents of a file, ignoring a leading byte order mark.
     fn from_str(text: &str) -> Result<Self, JsonError> {
         Self::of(serde_json::from_str(text.strip_prefix('\u{feff}').unwrap_or(text))?)
     }
@@ -173,7 +171,7 @@ impl<'de> Deserialize<'de> for ExactJson {
 
 impl From<Value> for ExactJson {
     fn from(value: Value) -> Self {
-        // A value always has a JSON text, with each key once.
+        // A `Value` always serializes, and never has duplicate keys.
         let raw = to_raw_value(&value).unwrap_or_else(|_| RawValue::NULL.to_owned());
         Self::of(&raw).unwrap_or(Self(raw))
     }
@@ -191,7 +189,7 @@ impl From<&str> for ExactJson {
     }
 }
 
-/// The words and marks of a text that is known to be JSON, without the spaces in between.
+/// A tokenizer for text that's known to be valid JSON. Skips whitespace.
 struct Tokens<'a>(&'a str);
 
 impl<'a> Iterator for Tokens<'a> {
@@ -233,7 +231,7 @@ fn is_number(token: &str) -> bool {
 
 type Reader<'a> = Peekable<Tokens<'a>>;
 
-/// Writes the next value in its one form.
+/// Writes the next value in normalized form.
 fn write(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Result<(), JsonError> {
     match tokens.next() {
         Some("{" | "[") if depth == DEPTH_MOST => return Err(JsonError::Deep),
@@ -274,7 +272,7 @@ fn write_fields(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Resu
             _ => {
                 let (key, from) = (serde_json::from_str::<String>(token)?, out.len());
                 out.push_str(&one_spelling(token)?);
-                // The colon.
+                // Copy the colon.
                 out.extend(tokens.next());
                 write(tokens, out, depth).map_err(|error| error.within(&key))?;
                 fields.push((key, from..out.len()));
@@ -293,7 +291,7 @@ fn write_fields(tokens: &mut Reader<'_>, out: &mut String, depth: usize) -> Resu
     Ok(())
 }
 
-/// A word or a string; of a string only what has to be escaped is.
+/// Rewrites a string token with only the required escapes. Other tokens are unchanged.
 fn one_spelling(token: &str) -> Result<Cow<'_, str>, JsonError> {
     if !token.contains('\\') {
         return Ok(token.into());

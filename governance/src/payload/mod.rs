@@ -1,4 +1,5 @@
-//! What will change if a request is approved, and the digest that ties the claim to it.
+//! Payloads, which describe the change that a request would make, and the digests that tie a claim to the approved
+//! payload.
 
 mod bound;
 mod json;
@@ -14,13 +15,13 @@ use std::borrow::Cow;
 use std::fmt;
 use std::str::FromStr;
 
-/// `sha256:` and 64 hexadecimal digits.
+/// A SHA-256 hash, written as `sha256:` followed by 64 hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Digest([u8; 32]);
 
 impl Digest {
-    /// The digest of some bytes.
+    /// Hashes `bytes` with SHA-256.
     pub fn of(bytes: impl AsRef<[u8]>) -> Self {
         Self(sha2::Sha256::digest(bytes).into())
     }
@@ -43,7 +44,7 @@ impl fmt::Debug for Digest {
     }
 }
 
-/// The text is no digest.
+/// The error for text that isn't a valid digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(payloads.digest_invalid))]
 pub struct BadDigest;
@@ -71,7 +72,7 @@ impl From<Digest> for String {
     }
 }
 
-/// A payload: JSON, or a text of some media type, each with an optional "before".
+/// A JSON value, or a text with a media type. Either can include the previous content as `before`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Payload {
@@ -89,11 +90,11 @@ pub enum Payload {
     },
 }
 
-/// A payload as it is stored.
+/// The stored form of a payload.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Stored {
-    /// `null` is a payload, too.
+    /// The JSON payload. An explicit `null` is a valid payload.
     #[serde(default, deserialize_with = "given")]
     json: Option<ExactJson>,
     media_type: Option<String>,
@@ -101,6 +102,7 @@ struct Stored {
     before: Option<ExactJson>,
 }
 
+/// Deserializes a field that is present as `Some`, even if its value is `null`.
 fn given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<ExactJson>, D::Error> {
     ExactJson::deserialize(deserializer).map(Some)
 }
@@ -119,7 +121,7 @@ impl<'de> Deserialize<'de> for Payload {
 }
 
 impl Payload {
-    /// The media type: of the text, or JSON's.
+    /// Returns the text's media type, or `application/json`.
     pub fn media_type(&self) -> &str {
         match self {
             Self::Json { .. } => "application/json",
@@ -127,13 +129,14 @@ impl Payload {
         }
     }
 
-    /// The SHA-256 of the text's UTF-8 bytes, or of the JSON in canonical form (docs/payload-digest.md). The "before"
-    /// is not part of it.
+    /// Returns the SHA-256 of the text's UTF-8 bytes, or of the canonical JSON (docs/payload-digest.md). The digest
+    /// doesn't cover `before`.
     pub fn digest(&self) -> Digest {
         Digest::of(self.bytes())
     }
 
-    /// The digest that earlier releases gave: they rounded the numbers of JSON. `None` where they refused the payload.
+    /// Returns the digest that earlier releases computed, which rounded JSON numbers. `None` if they rejected this
+    /// payload.
     pub fn rounded_digest(&self) -> Option<Digest> {
         match self {
             Self::Json { json, .. } => json.rounded().map(Digest::of),
@@ -141,7 +144,7 @@ impl Payload {
         }
     }
 
-    /// The bytes that the digest is of.
+    /// Returns the bytes that the digest covers.
     pub fn bytes(&self) -> Cow<'_, [u8]> {
         match self {
             Self::Json { json, .. } => json.canonical().into_bytes().into(),
@@ -149,7 +152,7 @@ impl Payload {
         }
     }
 
-    /// What stood there before, in the same form.
+    /// Returns the previous content in the same form as [`Self::bytes`].
     pub fn before_bytes(&self) -> Option<Cow<'_, [u8]>> {
         match self {
             Self::Json { before, .. } => before.as_ref().map(|json| json.canonical().into_bytes().into()),
@@ -157,7 +160,7 @@ impl Payload {
         }
     }
 
-    /// The payload as a text to read: JSON is indented, and a byte order mark is left out.
+    /// Returns the payload for display, with JSON indented and without a byte order mark.
     pub fn text(&self) -> String {
         match self {
             Self::Json { json, .. } => json.indented(),
@@ -165,7 +168,7 @@ impl Payload {
         }
     }
 
-    /// What stood there before, as a text to read.
+    /// Returns the previous content for display.
     pub fn before(&self) -> Option<String> {
         match self {
             Self::Json { before, .. } => before.as_ref().map(ExactJson::indented),
@@ -173,7 +176,8 @@ impl Payload {
         }
     }
 
-    /// The sizes of the payload and of its "before", in bytes and without the spaces of JSON: never more than was sent.
+    /// Returns the sizes of the payload and of `before` in bytes. JSON whitespace isn't counted, so they never exceed
+    /// what was sent.
     pub fn sizes(&self) -> (usize, usize) {
         match self {
             Self::Json { json, before } => {
@@ -184,18 +188,18 @@ impl Payload {
     }
 }
 
-/// The text after the byte order mark with which some editors begin a file.
+/// Removes a leading byte order mark, which some editors add.
 fn without_mark(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-/// The digest of a payload, or of the empty text when there is none.
+/// Returns the payload's digest, or the digest of the empty text if there's no payload.
 pub fn digest(payload: Option<&Payload>) -> Digest {
     payload.map_or_else(|| Digest::of(""), Payload::digest)
 }
 
-/// The digest to compare with the approved one where a claim presents another: the approved one, if that is the rounded
-/// digest of `payload` and the presented one its exact digest. Both are of the same content then.
+/// Returns the digest to compare with `approved` during a claim. That's normally `presented`. It's `approved` if the
+/// two are the exact and the rounded digest of the same `payload`, because they then describe the same content.
 pub fn same_content(approved: Digest, presented: Digest, payload: Option<&Payload>) -> Digest {
     let same = |payload: &Payload| payload.digest() == presented && payload.rounded_digest() == Some(approved);
     if approved != presented && payload.is_some_and(same) { approved } else { presented }

@@ -1,11 +1,11 @@
-//! One spelling for each number, with all of its digits.
+//! A canonical format for JSON numbers that preserves all digits.
 
 use std::borrow::Cow;
 
-/// A JSON number as ECMAScript lays numbers out (RFC 8785 §3.2.2.3), but without rounding it to a double first: what a
-/// double holds is written as RFC 8785 writes it, and two different numbers are never written alike.
+/// Formats a JSON number like ECMAScript (RFC 8785 §3.2.2.3), but without first rounding it to a double. Numbers that a
+/// double can represent match RFC 8785, and different numbers never get the same text.
 pub fn canonical(number: &str) -> Cow<'_, str> {
-    // Most numbers are short whole ones, which are written so already.
+    // Fast path: most numbers are short integers, which are already canonical.
     if number.len() <= 21 && number != "-0" && number.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-') {
         return number.into();
     }
@@ -19,7 +19,7 @@ pub fn canonical(number: &str) -> Cow<'_, str> {
     if digits.is_empty() {
         return "0".into();
     }
-    // A number with an exponent beyond this is of no use to anyone, but it is still a spelling of itself alone.
+    // An exponent this large has no practical use. Leaving the text unchanged still keeps different numbers distinct.
     let Ok(exponent) = exponent.parse::<i32>() else { return number.into() };
     let signed = |length: usize| i64::try_from(length).unwrap_or_default();
     let length = signed(digits.len());

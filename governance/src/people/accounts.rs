@@ -1,4 +1,4 @@
-//! Service accounts, and the names that members have where pipelines run.
+//! Service accounts, and members' usernames at code hosts.
 
 use super::{Member, Permission, Roster};
 use crate::ids::MemberId;
@@ -7,17 +7,17 @@ use crate::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// A service account: pipelines act as it. It isn't a person, so it never approves, and no one is notified through it.
+/// The identity that pipelines act as. A service account isn't a person, so it never approves or gets notifications.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceAccount {
-    /// From the same ids as those of members: requests, claims and events name either.
+    /// Shares the ID space of members, because requests, claims and events can refer to either.
     pub id: MemberId,
     pub name: String,
     pub active: bool,
     pub permissions: BTreeSet<Permission>,
 }
 
-/// Where pipelines run. People have names there.
+/// A code host that runs pipelines, and at which members have usernames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -27,10 +27,9 @@ pub enum CodeHost {
 }
 
 impl CodeHost {
-    /// All of them.
     pub const ALL: [Self; 2] = [Self::GitHub, Self::GitLab];
 
-    /// The word for it, as it stands before a name: `github:octocat`.
+    /// Returns the prefix for usernames, as in `github:octocat`.
     pub const fn word(self) -> &'static str {
         match self {
             Self::GitHub => "github",
@@ -38,7 +37,7 @@ impl CodeHost {
         }
     }
 
-    /// Its name, as people write it.
+    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::GitHub => "GitHub",
@@ -54,7 +53,7 @@ impl std::str::FromStr for CodeHost {
     }
 }
 
-/// Returns the name at a code host in `octocat`, `@octocat` or `https://github.com/octocat`.
+/// Extracts the username from `octocat`, `@octocat` or `https://github.com/octocat`.
 pub fn account_name(text: &str) -> &str {
     let text = text.trim();
     let path =
@@ -62,7 +61,7 @@ pub fn account_name(text: &str) -> &str {
     path.filter(|path| !path.is_empty() && !path.contains('/')).unwrap_or(text).trim_start_matches('@')
 }
 
-/// Returns the plain spelling of who started a job: an email address, `github:octocat`, or a name without its host.
+/// Normalizes the identity of a job's starter to an email address, `github:octocat`, or a username without a host.
 pub(crate) fn starter_name(text: &str) -> String {
     let text = lower(super::typed::address(text).unwrap_or(text).trim());
     if let Some(user) = text.strip_suffix("@users.noreply.github.com") {
@@ -77,7 +76,7 @@ pub(crate) fn starter_name(text: &str) -> String {
 }
 
 impl Roster {
-    /// The same with service accounts, and with the names of members at code hosts.
+    /// Returns the roster with these service accounts and code host usernames.
     #[must_use]
     pub fn with_pipelines(
         mut self,
@@ -90,7 +89,7 @@ impl Roster {
         self
     }
 
-    /// The same with the service accounts, names and duplicates of another roster, of which this one is a variant.
+    /// Copies the service accounts, usernames and duplicates from the roster that this one was derived from.
     #[must_use]
     pub fn with_pipelines_of(mut self, other: &Self) -> Self {
         self.everyone.accounts = other.everyone.accounts.clone();
@@ -99,17 +98,17 @@ impl Roster {
         self
     }
 
-    /// Every service account, active or not.
+    /// Returns all service accounts, active or not.
     pub fn service_accounts(&self) -> impl Iterator<Item = &ServiceAccount> {
         self.everyone.accounts.values()
     }
 
-    /// The service account, active or not.
+    /// Returns the service account, active or not.
     pub fn service_account(&self, id: MemberId) -> Option<&ServiceAccount> {
         self.everyone.accounts.get(&id)
     }
 
-    /// The member that a text names ([`Roster::find_member`]), or else the service account, by id or name.
+    /// Finds a member with [`Roster::find_member`], or else a service account by ID or name.
     pub fn find_actor(&self, text: &str) -> Option<MemberId> {
         let account = || {
             let (text, id) = (text.trim(), text.trim().parse().ok());
@@ -118,31 +117,31 @@ impl Roster {
         self.find_member(text).map(|member| member.id).or_else(|| account().map(|account| account.id))
     }
 
-    /// Whether it's an active member or an active service account: whether it can act at all.
+    /// Whether the ID belongs to an active member or an active service account.
     pub fn can_act(&self, id: MemberId) -> bool {
         self.active(id).is_some() || self.service_account(id).is_some_and(|account| account.active)
     }
 
-    /// The name of a member at a code host.
+    /// Returns a member's username at a code host.
     pub fn name_at(&self, host: CodeHost, member: MemberId) -> Option<&str> {
         let mut names = self.everyone.code_hosts.iter();
         names.find(|((at, _), id)| *at == host && **id == member).map(|((_, name), _)| name.as_str())
     }
 
-    /// The member with a name at a code host, active or not.
+    /// Returns the member with this username at a code host, active or not.
     pub fn member_at(&self, host: CodeHost, name: &str) -> Option<&Member> {
         self.everyone.code_hosts.get(&(host, lower(account_name(name)))).and_then(|id| self.member(*id))
     }
 
-    /// The active member whom a pipeline means: by email address, by id, or by a name at a code host, with the host before it
-    /// (`github:octocat`) or without. Of several, separated by commas, the first that's known. It also reads `Name <address>`,
-    /// `@octocat` and the link to a profile.
+    /// Finds the active member who started a job, by email address, ID or code host username. A username can have a
+    /// host prefix (`github:octocat`). `Name <address>`, `@octocat` and profile URLs work too. In a comma-separated
+    /// list, the first known entry wins.
     pub fn who_started(&self, text: &str) -> Option<&Member> {
         text.split(',').find_map(|name| self.who_is(name.trim()).or_else(|| self.who_is(&starter_name(name))))
     }
 
-    /// The same for one name, whatever it contains: what an ID token says is no list. None where the name belongs to
-    /// different members at different hosts.
+    /// Finds the active member with exactly one identity. Commas aren't separators here, because an ID token's claim
+    /// isn't a list. Returns `None` if the username belongs to different members at different hosts.
     pub fn who_is(&self, text: &str) -> Option<&Member> {
         if let Ok(id) = text.parse() {
             return self.active(id);

@@ -8,45 +8,43 @@ use crate::time::day_in_words;
 use crate::zone::Tz;
 use chrono::{NaiveDate, TimeDelta};
 
-/// How many days one can last.
 const LONGEST: TimeDelta = TimeDelta::days(90);
 
-/// How far ahead it can be planned.
+/// The longest time between setting up a delegation and its first day.
 const AHEAD: TimeDelta = TimeDelta::days(365);
 
-/// One member's approvals in the hands of another for some days.
+/// Lets one member approve on behalf of another for a range of days.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Delegation {
     pub id: DelegationId,
-    /// Who is away: the delegator.
+    /// The delegator, who is away.
     pub from: MemberId,
-    /// Who decides for them: the delegate.
+    /// The delegate, who decides for them.
     pub to: MemberId,
-    /// Its first and last day in the organization's zone, both included.
+    /// The first day in the organization's time zone. Both `first` and `last` are inclusive.
     pub first: NaiveDate,
     pub last: NaiveDate,
-    /// Why, or until when, for those who read it. Can be empty.
+    /// An optional note for other members, such as the reason for the absence.
     pub note: String,
 }
 
 impl Delegation {
-    /// Whether an instant is on one of its days.
+    /// Whether `at` falls on one of the delegation's days.
     pub fn holds(&self, zone: Tz, at: Timestamp) -> bool {
         let today = today(zone, at);
         self.first <= today && today <= self.last
     }
 
-    /// Whether its last day is over.
+    /// Whether the delegation's last day has passed.
     pub fn is_over(&self, zone: Tz, at: Timestamp) -> bool {
         self.last < today(zone, at)
     }
 
-    /// Whether a new one can be set up beside the `others` of its organization that haven't ended. It's between two people:
-    /// service accounts have no approvals to give. No one decides for themselves this way, a member has one delegate at a
-    /// time, and no one who is away on these days is one.
+    /// Validates a new delegation against `others`, the organization's delegations that haven't ended.
     ///
-    /// # Errors
-    /// For the fields `delegate`, `firstDay` and `lastDay`.
+    /// Both parties must be people, because service accounts can't approve. Members can't delegate to themselves, have
+    /// only one delegate at a time, and can't choose a delegate who is away on those days. Errors are reported for the
+    /// fields `delegate`, `firstDay` and `lastDay`.
     pub fn check(&self, others: &[Self], roster: &Roster, zone: Tz, at: Timestamp) -> Result<(), FieldErrors> {
         let mut errors = FieldErrors::default();
         let today = today(zone, at);
@@ -84,7 +82,7 @@ impl Delegation {
     }
 }
 
-/// The day in the organization's zone.
+/// Returns the date of `at` in the organization's time zone.
 fn today(zone: Tz, at: Timestamp) -> NaiveDate {
     at.with_timezone(&zone).date_naive()
 }

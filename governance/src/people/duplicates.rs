@@ -1,22 +1,23 @@
 //! Members who are the same person (docs/rules.md, section 5).
 //!
-//! Of such members, one counts. The others are its duplicates: they never approve, and their requests are its own.
+//! Only one of these members counts. The others are duplicates: they never approve, and their requests count as that
+//! member's.
 
 use super::{Requesters, Roster};
 use crate::ids::MemberId;
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Everything by which providers know a member, or someone who is about to join. Addresses are in lower case.
+/// The identifiers by which identity providers know a member, or someone about to join. Email addresses are lowercase.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Identifiers {
-    /// Their address here, and the verified ones of their last logins with providers. Those can be out of date.
+    /// The member's email address, and the verified addresses from their last provider logins, which can be outdated.
     pub addresses: BTreeSet<String>,
     /// The addresses of their SCIM users, which providers keep up to date.
     pub scim_addresses: BTreeSet<String>,
     /// The subject of their linked account, by issuer.
     pub subjects: BTreeMap<String, String>,
-    /// The id of their SCIM user, by connection.
+    /// The ID of their SCIM user, by connection.
     pub scim_users: BTreeMap<Uuid, Uuid>,
 }
 
@@ -30,7 +31,8 @@ impl Identifiers {
         other.shares_any(self.all_addresses()) && !self.is_other_person(other)
     }
 
-    /// Whether a provider tells them apart. Two accounts aren't enough against SCIM: an account can be created anew.
+    /// Whether a provider tells the two apart. Different linked accounts don't override a match by SCIM address,
+    /// because an account can be recreated.
     pub fn is_other_person(&self, other: &Self) -> bool {
         let joined_by_scim = other.shares_any(&self.scim_addresses) || self.shares_any(&other.scim_addresses);
         differ(&self.scim_users, &other.scim_users) || differ(&self.subjects, &other.subjects) && !joined_by_scim
@@ -68,7 +70,7 @@ impl Roster {
         self.duplicate_of(id).unwrap_or(id)
     }
 
-    /// Returns all members who are this person, the one who counts first.
+    /// Returns all members who are this person, starting with the one who counts.
     pub fn same_person(&self, id: MemberId) -> impl Iterator<Item = MemberId> {
         let counted = self.counted_as(id);
         [counted].into_iter().chain(self.duplicates().filter(move |(_, of)| *of == counted).map(|(id, _)| id))

@@ -1,12 +1,12 @@
-//! Lists of people as they are typed or pasted.
+//! Parses typed or pasted lists of people.
 
-/// The people in a list: on lines of their own, with commas or semicolons between them, and as mail programs write them
-/// (`Name <a@example.com>; …`), of which the address is kept.
+/// Splits a list of people at line breaks, commas and semicolons. Entries in the format of mail clients (`Name
+/// <a@example.com>; …`) are reduced to the address.
 pub fn typed_list(text: &str) -> Vec<String> {
     let mut people = Vec::new();
     for line in text.lines() {
         let parts = split(line, ';');
-        // Mail programs that separate people by semicolons write a name such as `Okafor, Ana` without quotes.
+        // Mail clients that separate people with semicolons don't quote names such as `Okafor, Ana`.
         let whole = |part: &str| parts.len() > 1 && part.matches('@').count() == 1 && address(part).is_some();
         for part in &parts {
             let between = if whole(part) { vec![*part] } else { split(part, ',') };
@@ -16,13 +16,13 @@ pub fn typed_list(text: &str) -> Vec<String> {
     people
 }
 
-/// The address of `Name <a@example.com>`.
+/// Extracts the address from `Name <a@example.com>`.
 pub(super) fn address(text: &str) -> Option<&str> {
     let (_, address) = text.trim().strip_suffix('>')?.rsplit_once('<')?;
     Some(address.trim()).filter(|address| address.contains('@'))
 }
 
-/// The parts of a text between separators that are not in quotes.
+/// Splits at separators that aren't inside quotes.
 fn split(text: &str, separator: char) -> Vec<&str> {
     let (mut parts, mut start, mut quoted) = (Vec::new(), 0, false);
     for (at, character) in text.char_indices() {
@@ -37,8 +37,8 @@ fn split(text: &str, separator: char) -> Vec<&str> {
     parts
 }
 
-/// The people in a text without separators. A field of one line makes spaces of the line breaks in what is pasted, so
-/// several addresses may stand there; otherwise the whole text is one name.
+/// Returns the people in a text without separators. A single-line field turns pasted line breaks into spaces, so the
+/// text can hold several addresses. Otherwise the whole text is one name.
 fn each(text: &str) -> Vec<String> {
     let named = text.split_inclusive('>').map(|part| address(part).unwrap_or_else(|| part.trim()));
     let named: Vec<&str> = named.filter(|part| !part.is_empty()).collect();

@@ -1,12 +1,12 @@
-//! The claims in the ID token of a job.
+//! The claims in a pipeline job's ID token.
 
 use crate::letters::lower;
 use crate::people::CodeHost;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-/// The events at GitHub that people without write access can cause, and whose jobs can get an ID token. The first
-/// eight run on the default branch.
+/// The GitHub events that people without write access can cause, and whose jobs can get an ID token. The first eight
+/// run on the default branch.
 const OUTSIDE_EVENTS: [&str; 11] = [
     "workflow_run",
     "issue_comment",
@@ -21,54 +21,56 @@ const OUTSIDE_EVENTS: [&str; 11] = [
     "pull_request_review_comment",
 ];
 
-/// What an ID token says about its job.
+/// The claims that an ID token makes about its job.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 pub struct JobClaims {
     pub iss: String,
-    /// The id of the ID token.
+    /// The token's unique ID.
     pub jti: String,
-    /// At GitHub.
+    /// GitHub only: the repository with its owner.
     pub repository: Option<String>,
-    /// At GitLab.
+    /// GitLab only: the project with its group.
     pub project_path: Option<String>,
-    /// At GitHub with `refs/heads/` or the like, at GitLab without.
+    /// The branch or tag. GitHub includes a prefix such as `refs/heads/`, and GitLab doesn't.
     #[serde(rename = "ref")]
     pub git_ref: Option<String>,
-    /// At GitLab: with `refs/heads/` or the like.
+    /// GitLab only: the ref with a prefix such as `refs/heads/`.
     pub ref_path: Option<String>,
-    /// `branch` or `tag`.
+    /// Either `branch` or `tag`.
     pub ref_type: Option<String>,
-    /// At GitLab: the project that runs it. For a merge request from a fork, `project_path` is the fork.
+    /// GitLab only: the project that runs the job. For a merge request from a fork, `project_path` is the fork.
     pub job_project_path: Option<String>,
-    /// At GitLab: what made it run, such as `push`.
+    /// GitLab only: the event that triggered the job, such as `push`.
     pub pipeline_source: Option<String>,
     pub environment: Option<String>,
-    /// Who started it, at GitHub.
+    /// GitHub only: the user who started the job.
     pub actor: Option<String>,
-    /// At GitHub: `1`, or more for a re-run. `actor` then still names who ran it first.
+    /// GitHub only: `1`, or higher for a re-run. In a re-run, `actor` still names the user who started the first run.
     pub run_attempt: Option<String>,
-    /// Not in the ID token: who started this run, as the job says. It can only confirm `actor`.
+    /// The starter of this run as reported by the job. Not part of the ID token, so it can only confirm `actor`.
     #[serde(skip)]
     pub triggered_by: Option<String>,
-    /// Who started it, at GitLab.
+    /// GitLab only: the user who started the job.
     pub user_login: Option<String>,
     pub user_email: Option<String>,
-    /// At GitHub: the event that made it run, such as `push`.
+    /// GitHub only: the event that triggered the job, such as `push`.
     pub event_name: Option<String>,
-    /// At GitHub: the ids of the repository's owner and of `actor`.
+    /// GitHub only: the ID of the repository's owner.
     #[serde(default, deserialize_with = "id")]
     pub repository_owner_id: Option<String>,
+    /// GitHub only: the ID of `actor`.
     #[serde(default, deserialize_with = "id")]
     pub actor_id: Option<String>,
-    /// At GitLab: the ids of the project's group and of `user_login`.
+    /// GitLab only: the ID of the project's group.
     #[serde(default, deserialize_with = "id")]
     pub namespace_id: Option<String>,
+    /// GitLab only: the ID of `user_login`.
     #[serde(default, deserialize_with = "id")]
     pub user_id: Option<String>,
 }
 
 impl JobClaims {
-    /// Whether it's a re-run that someone other than `actor` can have started.
+    /// Whether the job is a re-run that someone other than `actor` could have started.
     pub(super) fn is_rerun_by_another(&self) -> bool {
         let names = self.triggered_by.as_deref().zip(self.actor.as_deref());
         let is_same =
@@ -76,23 +78,23 @@ impl JobClaims {
         self.run_attempt.as_deref().is_some_and(|attempt| attempt != "1") && !is_same
     }
 
-    /// Whether it runs for a merge request at GitLab. Then it names the branch that someone wants to merge, which can be the
-    /// `main` of a fork.
+    /// Whether the job runs for a GitLab merge request. Its ref is then the source branch, which could be a fork's
+    /// `main`.
     pub fn is_for_merge_request(&self) -> bool {
         matches!(self.pipeline_source.as_deref(), Some("merge_request_event" | "external_pull_request_event"))
     }
 
-    /// Whether it runs for a pull request at GitHub. With `pull_request_target`, it names the branch to merge into.
+    /// Whether the job runs for a GitHub pull request. With `pull_request_target`, its ref is the target branch.
     pub fn is_for_pull_request(&self) -> bool {
         self.event_name.as_deref().is_some_and(|event| event.starts_with("pull_request"))
     }
 
-    /// Returns its event at GitHub, if outsiders can cause it.
+    /// Returns the job's GitHub event if outsiders can cause it.
     pub fn outside_event(&self) -> Option<&str> {
         self.event_name.as_deref().filter(|event| OUTSIDE_EVENTS.contains(event))
     }
 
-    /// Returns the names that trust rests on, with their ids. A name can pass to someone else, and an id can't.
+    /// Returns the names that trust depends on, with their IDs. A name can pass to someone else, but an ID can't.
     pub fn named_ids(&self, host: CodeHost) -> Vec<NamedId> {
         let (repository, owner_id, actor, actor_id) = match host {
             CodeHost::GitHub => (&self.repository, &self.repository_owner_id, &self.actor, &self.actor_id),
@@ -106,13 +108,13 @@ impl JobClaims {
         names.into_iter().filter_map(named).collect()
     }
 
-    /// Whether another project runs it than the one that it names.
+    /// Whether the job runs in a different project than `project_path`.
     pub(super) fn runs_elsewhere(&self) -> bool {
         self.job_project_path.is_some() && self.job_project_path != self.project_path
     }
 }
 
-/// The part that a name at a code host plays in a job.
+/// The role of a code host name in a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -123,7 +125,7 @@ pub enum NameKind {
     Actor,
 }
 
-/// A name at a code host, in lower case, and the id that an ID token gives for it.
+/// A lowercase name at a code host, and the ID that an ID token gives for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NamedId {
     pub kind: NameKind,
@@ -131,7 +133,7 @@ pub struct NamedId {
     pub id: Option<String>,
 }
 
-/// Reads an id that is a text or a number.
+/// Deserializes an ID that is either a string or a number.
 fn id<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
     Ok(match Value::deserialize(deserializer)? {
         Value::String(id) if !id.is_empty() => Some(id),

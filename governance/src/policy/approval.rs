@@ -1,7 +1,7 @@
-//! Approvals that members give for themselves or for others (docs/rules.md, section 5).
+//! Approvals that members give for themselves or as delegates (docs/rules.md, section 5).
 //!
-//! An approval by a delegate is the delegator's: it counts by their name, teams and roles, for each policy that lets them
-//! approve and accepts delegates. It never counts for the delegate as well.
+//! A delegate's approval counts as the delegator's, with the delegator's identity, teams and roles. It counts for each
+//! policy that accepts delegates and lets the delegator approve. It never counts for the delegate as well.
 
 use super::Policy;
 use super::approvers::{Bar, Eligibility, eligibility};
@@ -9,49 +9,48 @@ use crate::ids::MemberId;
 use crate::people::{Requesters, Roster};
 use std::iter::once;
 
-/// Whose approval it is, and who gives it. In order of the former.
+/// An approval's credited member and its actual giver. Sorts by the credited member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Approval {
-    /// The member for whom it counts.
+    /// The member for whom the approval counts.
     pub of: MemberId,
-    /// The member themselves, or their delegate.
+    /// The member who gave the approval: the same member, or their delegate.
     pub by: MemberId,
 }
 
 impl From<MemberId> for Approval {
-    /// One in the member's own name.
+    /// Creates an approval that a member gives for themselves.
     fn from(id: MemberId) -> Self {
         Self { of: id, by: id }
     }
 }
 
 impl Approval {
-    /// Those that a member can give by the delegations in force, their own first.
+    /// Returns the approvals that a member can give: their own, then one for each current delegator.
     pub fn each_by(member: MemberId, roster: &Roster) -> impl Iterator<Item = Self> {
         once(Self::from(member)).chain(roster.acts_for(member).map(move |of| Self { of, by: member }))
     }
 
-    /// Whether it can still be given after these reviews: a delegate decides for no one who has decided, and for no one for
-    /// whom someone else has.
+    /// Whether this approval can still be given after `reviews`. A delegate can't review for a member who already has a
+    /// review, whether their own or a delegated one.
     pub fn is_free(self, reviews: impl IntoIterator<Item = Self>) -> bool {
         !self.is_delegated() || reviews.into_iter().all(|review| review.of != self.of)
     }
 
-    /// Whether a delegate gives it.
     pub fn is_delegated(self) -> bool {
         self.of != self.by
     }
 
-    /// The delegator, if a delegate gives it.
+    /// Returns the delegator, if a delegate gives the approval.
     pub fn on_behalf_of(self) -> Option<MemberId> {
         self.is_delegated().then_some(self.of)
     }
 
-    /// Whether it counts for `policy` on a request by `requester`, by the roster as it is. That a delegation is in force is
-    /// asked when the approval is given, and not again.
+    /// Checks against the current roster whether the approval counts for `policy` on a request by `requester`. The
+    /// delegation itself is checked only once, when the approval is given.
     ///
-    /// A delegate has the rights of the delegator and no others. Both have to be active, and where the requester can't
-    /// approve, neither of them is one of the [`Requesters`].
+    /// A delegate has exactly the delegator's rights. Both must be active. If the policy doesn't let the requester
+    /// approve, neither can be one of the [`Requesters`].
     pub fn eligibility(self, policy: &Policy, requester: impl Into<Requesters>, roster: &Roster) -> Eligibility {
         let (template, requester) = (&policy.template, roster.counted_requesters(requester));
         if self.is_delegated() {
@@ -71,7 +70,7 @@ impl Approval {
         eligibility(policy, self.of, requester, roster)
     }
 
-    /// Who approved: "Ana", "Bo for Ana".
+    /// Names the approver: "Ana", "Bo for Ana".
     pub fn in_words(self, roster: &Roster) -> String {
         let by = roster.member_name(self.by);
         match self.on_behalf_of() {

@@ -1,31 +1,32 @@
-//! How many approvals are needed, and from whom, in words that count no one twice.
+//! Describes how many approvals are needed and from whom, without counting anyone twice.
 
-/// Approvals that are needed. One approval can count for several parts of this (docs/rules.md, section 5).
+/// The approvals that are needed. One approval can meet several of these requirements (docs/rules.md, section 5).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NeededApprovals {
-    /// At least this many.
+    /// The minimum number of approvals.
     pub count: usize,
-    /// From at least this many different teams.
+    /// The minimum number of distinct teams.
     pub teams: usize,
-    /// Whether these are other teams than those that approved already.
+    /// Whether `teams` is in addition to teams that have already approved.
     pub more_teams: bool,
-    /// One from each of these teams.
+    /// The teams that must each give one approval.
     pub required_teams: Vec<String>,
-    /// One from each of these roles, which have their articles: "a tech-lead".
+    /// The roles that must each give one approval, with their articles: "a tech-lead".
     pub required_roles: Vec<String>,
-    /// One from each of these people.
+    /// The people who must each approve.
     pub required_people: Vec<String>,
-    /// Those who can approve: "SRE or Ana". `None` for everyone who can review requests.
+    /// A description of the eligible approvers: "SRE or Ana". `None` means everyone who can review requests.
     pub approvers: Option<String>,
 }
 
 impl NeededApprovals {
-    /// "2 approvals, including 1 from SRE", "approval from SRE and Ana". `None` if no approval is needed.
+    /// Returns a phrase such as "2 approvals, including 1 from SRE" or "approval from SRE and Ana". `None` if no
+    /// approval is needed.
     pub fn phrase(&self) -> Option<String> {
         let (people, approvers) = (self.required_people.len(), self.approvers.as_ref());
         let required = [&self.required_teams, &self.required_roles, &self.required_people];
         let mut required: Vec<String> = required.into_iter().flatten().cloned().collect();
-        // No one from a required team has approved yet, so that an approval from there is one from another team.
+        // No one from a required team has approved yet, so that team's approval also adds a distinct team.
         let teams = if self.teams == 1 && !self.required_teams.is_empty() { 0 } else { self.teams };
         let team = match (teams, self.more_teams) {
             (0, _) => None,
@@ -35,7 +36,7 @@ impl NeededApprovals {
             (_, true) => Some(t!(policy.more_teams, count = teams)),
         };
 
-        // Without a number where the names say it: the same person can be in a team and have a role.
+        // Omit the number if the names are enough, because one person can be in a team and also hold a role.
         if !required.is_empty() && self.count <= people.max(1) && teams <= 1 {
             required.extend(team);
             return Some(t!(policy.approval_from, count = required.len(), approvers = list(&required, t!(policy.and))));
@@ -70,8 +71,9 @@ impl NeededApprovals {
         Some(format!("{approvals}{}{including}", from.join(",")))
     }
 
-    /// What several policies need together, short enough for a line of a list: "2 more: SRE and security". `people` is how
-    /// many must still approve at the least. [`Self::phrase`] says all of it, policy by policy.
+    /// Summarizes what several policies need together, short enough for a list row: "2 more: SRE and security".
+    /// `people` is the minimum number of members who must still approve. [`Self::phrase`] gives the full text for one
+    /// policy.
     pub fn in_brief<'a>(policies: impl IntoIterator<Item = &'a Self>, people: usize) -> String {
         let mut sources: Vec<(&str, usize)> = Vec::new();
         let (mut teams, mut more_teams) = (0, false);
@@ -95,7 +97,7 @@ impl NeededApprovals {
             0 if teams > 1 && more_teams => t!(policy.more_from_other_teams, count = people.max(teams), teams),
             0 if teams > 1 => t!(policy.more_from_different_teams, count = people.max(teams), teams),
             0 => t!(policy.more, count = people),
-            // One person can be several of them, so that their number would say too much.
+            // One person can meet several of these requirements, so a total would overstate the need.
             _ if total > people && once => names,
             _ if total > people => counted,
             1 if total == people => t!(policy.more_from, count = people, names),
@@ -104,7 +106,7 @@ impl NeededApprovals {
         }
     }
 
-    /// Whom it needs approvals from by name, and how many.
+    /// Returns the names of the required approvers, each with their number of approvals.
     fn sources(&self) -> Vec<(&str, usize)> {
         let required = [&self.required_teams, &self.required_roles, &self.required_people];
         let mut sources: Vec<(&str, usize)> = required.into_iter().flatten().map(|name| (name.as_str(), 1)).collect();
@@ -123,7 +125,7 @@ impl NeededApprovals {
     }
 }
 
-/// "a", "a and b", "a, b and c".
+/// Joins items with a conjunction: "a", "a and b", "a, b and c".
 pub(super) fn list(items: &[String], word: &str) -> String {
     match items {
         [] => String::new(),
@@ -136,7 +138,7 @@ pub(super) fn list(items: &[String], word: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Names of teams, roles and people.
+    /// The names of the required teams, roles and people.
     type Named = [&'static [&'static str]; 3];
 
     fn needed(count: usize, teams: usize, required: [&[&str]; 3]) -> NeededApprovals {
@@ -151,18 +153,18 @@ mod tests {
             (0, 0, [&[], &[], &[]], None),
             (1, 0, [&[], &[], &[]], Some("1 approval")),
             (2, 0, [&[], &[], &[]], Some("2 approvals")),
-            // Different teams.
+            // Distinct teams.
             (1, 1, [&[], &[], &[]], Some("1 approval from a member of any team")),
             (2, 1, [&[], &[], &[]], Some("2 approvals, including 1 from a member of any team")),
             (0, 2, [&[], &[], &[]], Some("2 approvals from 2 different teams")),
             (3, 2, [&[], &[], &[]], Some("3 approvals from 2 different teams")),
-            // One approval is enough if it comes from the right person, or from one who is several.
+            // One approval is enough if it comes from a person who meets all the requirements.
             (1, 0, [&["SRE"], &[], &[]], Some("1 approval from SRE")),
             (0, 1, [&["SRE"], &[], &[]], Some("1 approval from SRE")),
             (1, 0, [&["SRE", "Security"], &[], &[]], Some("approval from SRE and Security")),
             (1, 0, [&["SRE"], &["a tech-lead"], &["Ana"]], Some("approval from SRE, a tech-lead and Ana")),
             (1, 1, [&[], &["a tech-lead"], &[]], Some("approval from a tech-lead and a member of any team")),
-            // People are as many as their names.
+            // Each required person adds one approval.
             (2, 0, [&[], &[], &["Ana", "Bo"]], Some("approval from Ana and Bo")),
             (3, 0, [&[], &[], &["Ana", "Bo"]], Some("3 approvals, including 1 from Ana and 1 from Bo")),
             (
@@ -171,7 +173,7 @@ mod tests {
                 [&[], &[], &["Ana", "Bo", "Cy"]],
                 Some("3 approvals from 2 different teams, including 1 from Ana, 1 from Bo and 1 from Cy"),
             ),
-            // More approvals than those that are named.
+            // More approvals are needed than there are named approvers.
             (2, 0, [&["SRE"], &[], &[]], Some("2 approvals, including 1 from SRE")),
             (2, 1, [&["SRE"], &[], &[]], Some("2 approvals, including 1 from SRE")),
             (2, 0, [&["SRE"], &["a tech-lead"], &[]], Some("2 approvals, including 1 from SRE and 1 from a tech-lead")),

@@ -1,8 +1,8 @@
-//! Who is eligible to approve for a policy (docs/rules.md, section 5).
+//! Decides who is eligible to approve for a policy (docs/rules.md, section 5).
 //!
-//! A template either leaves its approvers open, and then everyone who holds `requests.review` is
-//! eligible, or names them. A template that names approvers but lists none is not open: it leaves
-//! eligible only those whom its quorum names. So emptying the list never widens it to everyone.
+//! A template either names its approvers, or is open to everyone with `requests.review`. A template with an empty list
+//! of approvers isn't open: only the members that its quorum names are eligible. Emptying the list therefore never
+//! widens it to everyone.
 
 use super::{Approval, Policy, Template};
 use crate::ids::{MemberId, OrgRoleId, TeamId};
@@ -20,7 +20,7 @@ pub struct Approvers {
     pub org_roles: BTreeSet<OrgRoleId>,
 }
 
-/// Whether a member may approve for a policy, and why or why not.
+/// Whether a member can approve for a policy, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Eligibility {
     Eligible(Ground),
@@ -28,27 +28,27 @@ pub enum Eligibility {
 }
 
 impl Eligibility {
-    /// True for the eligible.
+    /// Whether the member is eligible.
     pub const fn holds(&self) -> bool {
         matches!(self, Self::Eligible(_))
     }
 }
 
-/// Why somebody may approve.
+/// The reason why a member can approve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ground {
-    /// Named themselves, as an approver or as a required one.
+    /// The member is named as an approver or as a required approver.
     Named,
-    /// Through a named team.
+    /// The member is in a named team.
     Team(TeamId),
-    /// Through a named org role.
+    /// The member holds a named org role.
     Role(OrgRoleId),
-    /// The policy is open to everyone who may review.
+    /// The policy is open to everyone who can review requests.
     Open,
 }
 
 impl Ground {
-    /// The ground in a few words.
+    /// Returns a short description of the reason.
     pub fn says(&self, roster: &Roster) -> String {
         match self {
             Self::Named => t!(policy.ground_named).to_owned(),
@@ -59,25 +59,25 @@ impl Ground {
     }
 }
 
-/// Why somebody may not approve.
+/// The reason why a member can't approve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Bar {
-    /// The requester, where `requesterCanApprove` is false.
+    /// The member is the requester, and `requesterCanApprove` is false.
     Requester,
-    /// Deactivated, or not a member here.
+    /// The member is deactivated, or isn't in this organization.
     Inactive,
-    /// Neither named, nor in a named team, nor holding a named role.
+    /// The policy doesn't name the member, one of their teams or one of their roles.
     NotNamed,
-    /// The policy is open, and the member may not review requests.
+    /// The policy is open, but the member can't review requests.
     MayNotReview,
-    /// The approval is by a delegate, and the policy doesn't accept those.
+    /// The approval is by a delegate, and the policy doesn't accept delegates.
     Delegate,
-    /// The same person is another member, too, who counts in this one's place.
+    /// The member is a duplicate of another member, who counts in their place.
     Duplicate,
 }
 
 impl Bar {
-    /// The bar as a sentence to the member it stands before.
+    /// Returns the reason as a sentence addressed to the member.
     pub const fn says(&self) -> &'static str {
         match self {
             Self::Requester => t!(policy.own_request),
@@ -90,7 +90,7 @@ impl Bar {
     }
 }
 
-/// Whether `member` may approve for `policy` on a request by `requester`, by the roster as it is.
+/// Checks against the current roster whether `member` can approve for `policy` on a request by `requester`.
 pub fn eligibility(
     policy: &Policy,
     member: MemberId,
@@ -111,7 +111,7 @@ fn eligibility_of(policy: &Policy, person: &Member, requester: Requesters, roste
     if roster.duplicate_of(person.id).is_some() {
         return Eligibility::NotEligible(Bar::Duplicate);
     }
-    // Before all grounds: whatever else names the requester does not count.
+    // Check this first: the requester is excluded even if the policy names them.
     if !template.requester_can_approve && requester.contains(person.id) {
         return Eligibility::NotEligible(Bar::Requester);
     }
@@ -128,19 +128,18 @@ fn eligibility_of(policy: &Policy, person: &Member, requester: Requesters, roste
     }
 }
 
-/// Whose requests a member may approve under a policy, in their own name or as a delegate: of a requester it matters alone
-/// whether it is the member, or whom they act for. So one answer holds for every request that a version of a policy gates.
+/// The requests that a member can approve under a policy, for themselves or as a delegate. The requester matters only
+/// if it's the member or their delegator, so one result covers all requests under a policy version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reach {
-    /// What others ask for.
+    /// Whether the member can approve other people's requests.
     pub others: bool,
-    /// What the member asks for, or the one they act for.
+    /// Whether the member can approve their own requests, or their delegator's.
     pub own: bool,
 }
 
 impl Reach {
-    /// How far a member reaches, by the roster as it is. Of the roster, only the member and the roles
-    /// that the member holds are looked at.
+    /// Computes a member's reach. Reads only that member and their roles from the roster.
     pub fn of(policy: &Policy, name: impl Into<Approval>, roster: &Roster) -> Self {
         let name: Approval = name.into();
         let eligible = |requester| name.eligibility(policy, requester, roster).holds();
@@ -148,14 +147,14 @@ impl Reach {
     }
 }
 
-/// Everyone who may approve for a policy, with the ground for each, in the order of their ids.
+/// Returns everyone who can approve for a policy, each with the reason, ordered by ID.
 pub fn eligible<'a>(
     policy: &'a Policy,
     requester: impl Into<Requesters>,
     roster: &'a Roster,
 ) -> impl Iterator<Item = (&'a Member, Ground)> {
     let requester = roster.counted_requesters(requester);
-    // Where approvers are left open, nearly everyone is one. Many callers need only the first.
+    // Stay lazy: nearly everyone is eligible for an open policy, and many callers need only the first.
     let template = &policy.template;
     let everyone = template.approvers.is_none().then(|| roster.members()).into_iter().flatten();
     let named = candidates(template, roster).into_iter().filter_map(|id| roster.member(id));
@@ -165,13 +164,13 @@ pub fn eligible<'a>(
     })
 }
 
-/// How many members [`eligible`] finds for requests in general. They are counted once for each roster.
+/// Counts the members that [`eligible`] returns if there's no requester. Cached per roster.
 pub(crate) fn count_eligible(policy: &Policy, roster: &Roster) -> usize {
     let question = (policy.template.approvers.clone(), policy.template.quorum.clone());
     roster.memos().recent.recall(question, |_| eligible(policy, None, roster).count())
 }
 
-/// The only members who can be eligible for a policy that names its approvers. None for another policy.
+/// Returns the only members who can be eligible if the policy names its approvers. Empty for an open policy.
 fn candidates(template: &Template, roster: &Roster) -> Vec<MemberId> {
     let (quorum, mut found) = (&template.quorum, Vec::new());
     let Some(named) = &template.approvers else { return found };
@@ -187,12 +186,12 @@ fn candidates(template: &Template, roster: &Roster) -> Vec<MemberId> {
     found
 }
 
-/// How many approvers are named before "or 4 others".
+/// The maximum number of approvers to list in full. Longer lists end with "or 4 others".
 const NAMED: usize = 3;
 
 impl Template {
-    /// Those who can approve, where it names them, in a few words: "SRE", "SRE, a tech-lead or Ana". `None` where it
-    /// names no one, or leaves approval to everyone who can review requests.
+    /// Describes the named approvers: "SRE", "SRE, a tech-lead or Ana". `None` if the policy names no one, or is open
+    /// to everyone who can review requests.
     pub fn approvers_in_words(&self, roster: &Roster) -> Option<String> {
         let names = self.approver_names(roster);
         match names.as_slice() {
@@ -203,8 +202,8 @@ impl Template {
         }
     }
 
-    /// The names of those who can approve: teams, roles with their articles, and people. Empty if the policy names no
-    /// one, or leaves approval to everyone who can review requests.
+    /// Returns the names of the approvers: teams, roles with their articles, and people. Empty if the policy names no
+    /// one, or is open to everyone who can review requests.
     pub(super) fn approver_names(&self, roster: &Roster) -> Vec<String> {
         let Some(named) = &self.approvers else { return Vec::new() };
         let quorum = &self.quorum;

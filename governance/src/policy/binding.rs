@@ -18,7 +18,7 @@ pub enum Mode {
 }
 
 impl Mode {
-    /// The word for it.
+    /// Returns the serialized name.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Observe => "observe",
@@ -44,7 +44,7 @@ pub struct Binding {
     pub mode: Mode,
 }
 
-/// The templates of an organization that can gate, each in its current version, and their bindings.
+/// The current versions of an organization's unarchived policies, and their bindings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicySet {
     pub policies: Vec<Policy>,
@@ -52,37 +52,36 @@ pub struct PolicySet {
 }
 
 impl PolicySet {
-    /// The bindings of a template.
     pub fn bindings_of(&self, policy: TemplateId) -> impl Iterator<Item = &Binding> {
         self.bindings.iter().filter(move |binding| binding.policy == policy)
     }
 
-    /// The templates by name: the order in which resolution tells of them.
+    /// Returns the policies sorted by exact name, which is the order in which resolution reports them.
     pub fn by_name(&self) -> Vec<&Policy> {
         let mut policies: Vec<&Policy> = self.policies.iter().collect();
         policies.sort_by(|a, b| (&a.template.name, a.id).cmp(&(&b.template.name, b.id)));
         policies
     }
 
-    /// The templates in the order in which people see them. [`Self::by_name`] is for what is stored or decided.
+    /// Returns the policies in display order. Use [`Self::by_name`] for anything that's stored or decided.
     pub fn for_display(&self) -> Vec<&Policy> {
         let mut policies: Vec<&Policy> = self.policies.iter().collect();
         policies.sort_by_cached_key(|policy| (names::sort_key(&policy.template.name), policy.id));
         policies
     }
 
-    /// A template in its current version.
+    /// Returns the current version of a policy.
     pub fn policy(&self, id: TemplateId) -> Option<&Policy> {
         self.policies.iter().find(|policy| policy.id == id)
     }
 
-    /// A template by id or name. A text that names several finds none; [`Self::no_policy`] says so.
+    /// Finds a policy by ID or name. Returns `None` if the text is ambiguous, which [`Self::lookup_error`] explains.
     pub fn find(&self, text: &str) -> Option<&Policy> {
         let by_id = text.trim().parse().ok().and_then(|id| self.policy(id));
         by_id.or_else(|| names::only(&self.named(text)))
     }
 
-    /// Why a text finds no template.
+    /// Explains why [`Self::find`] finds nothing.
     pub fn no_policy(&self, text: &str) -> String {
         let found = self.named(text).into_iter().map(|policy| (policy.template.name.as_str(), policy.id.to_string()));
         match found.collect::<Vec<_>>() {

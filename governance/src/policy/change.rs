@@ -1,12 +1,13 @@
-//! Changes of policies, of their bindings, and of the organization's own actions. Whatever changes what gates
-//! an environment is a protected action itself (`environment.policy_update`, docs/rules.md, section 12), so changes
-//! are values: they travel as the payload of a request, and are made when it is executed.
+//! Changes to policies, bindings and custom actions.
 //!
-//! A [`ChangeSet`] is made as a whole or not at all ([`ChangeSet::applied`]), and touches every
-//! environment that stands where one of its policies is bound ([`ChangeSet::touches`]). So nobody
-//! loosens a gate by editing the template behind it, at whatever level it is bound. It names the
-//! versions that it was made from, so that what is approved is what takes effect. An action is bound nowhere, so a
-//! change of it touches nothing.
+//! Changing the policies of an environment is itself a protected action (`environment.policy_update`, docs/rules.md,
+//! section 12). Changes are therefore values, which travel as a request's payload and are applied when the request
+//! runs.
+//!
+//! A [`ChangeSet`] is applied atomically ([`ChangeSet::applied`]). It affects every environment within the bindings of
+//! its policies ([`ChangeSet::touches`]), so no one can avoid approval by editing a template, at whatever level it's
+//! bound. It names the versions that it's based on, so exactly the approved change takes effect. Actions have no
+//! bindings, so changing one affects no environment.
 
 use super::{Mode, Place, Template};
 use crate::action::{Action, CustomAction};
@@ -14,35 +15,34 @@ use crate::ids::{BindingId, TemplateId};
 use crate::payload::Digest;
 use serde::{Deserialize, Serialize};
 
-/// One change of a policy, a binding or an action.
+/// One change to a policy, a binding or an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "change", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Change {
-    /// A new policy in version 1, bound nowhere.
+    /// Creates version 1 of a policy, without bindings.
     Create { policy: TemplateId, template: Template },
-    /// A new version. `base` is the version that it was made from: another one that came between is
-    /// not overwritten.
+    /// Saves a new version. `base` is the version that was edited, so a concurrent save isn't overwritten.
     Save { policy: TemplateId, base: u32, template: Template },
-    /// The policy can't be bound any more, and its bindings end.
+    /// Archives the policy, which removes its bindings and prevents new ones.
     Archive { policy: TemplateId },
-    /// Attach a template, which is then in this version.
+    /// Binds a policy, which must be at `version`.
     Bind { binding: BindingId, policy: TemplateId, version: u32, place: Place, mode: Mode },
-    /// Switch between enforce and observe.
+    /// Switches a binding between enforce and observe.
     SetMode { binding: BindingId, mode: Mode },
-    /// Detach a template.
+    /// Removes a binding.
     Unbind { binding: BindingId },
-    /// A new action of the organization's own.
+    /// Creates a custom action.
     CreateAction { action: CustomAction },
-    /// Another meaning for an action. `base` is the digest of the one that it was made from: another one that came
-    /// between is not overwritten.
+    /// Redefines a custom action. `base` is the digest of the edited definition, so a concurrent change isn't
+    /// overwritten.
     ChangeAction { action: CustomAction, base: Digest },
-    /// No new request can name the action.
+    /// Archives the action, so new requests can't use it.
     ArchiveAction { action: Action },
-    /// New requests can name the archived action again.
+    /// Restores an archived action, so new requests can use it again.
     RestoreAction { action: Action },
 }
 
-/// Changes that are made together, in their order.
+/// Changes that are applied together, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeSet {

@@ -1,8 +1,7 @@
-//! Where local time comes from.
+//! Sources of time zone offsets.
 //!
-//! The server asks the zone database. A browser would have to load all of it, past and future of
-//! every zone, for a preview of seven days; so the server sends it the offsets of some weeks
-//! instead, and the same rules run on these.
+//! The server uses the full time zone database. A browser would have to download all of it just to preview seven days,
+//! so the server sends it a table of offsets for a few weeks instead. The same rules run on both.
 
 use crate::Timestamp;
 use crate::zone::Tz;
@@ -10,13 +9,13 @@ use chrono::{DateTime, Offset, TimeDelta, TimeZone};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// What knows the local time of zones.
+/// A source of UTC offsets for time zones.
 pub trait Clocks {
-    /// How far the local time of a zone is ahead of UTC at an instant, in seconds.
+    /// Returns the zone's offset from UTC at `at`, in seconds.
     fn offset(&self, zone: Tz, at: Timestamp) -> i32;
 }
 
-/// The zone database: every zone, at any time.
+/// The full time zone database.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ZoneDatabase;
 
@@ -26,12 +25,12 @@ impl Clocks for ZoneDatabase {
     }
 }
 
-/// The offsets of every zone over some time. Before and after it they stay as they are at its ends.
+/// The offsets of all zones during a limited period. Outside that period, the first or last offset applies.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Vec<Alike>", into = "Vec<Alike>")]
 pub struct ZoneTable(BTreeMap<String, Offsets>);
 
-/// The offset at first, and each later one with the second at which it begins.
+/// A zone's initial offset, and each later offset with the Unix time at which it takes effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Offsets {
     first: i32,
@@ -39,7 +38,7 @@ struct Offsets {
     then: Vec<(i64, i32)>,
 }
 
-/// Zones that have the same offsets all the time.
+/// A group of zones with identical offsets, which keeps the serialized table small.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Alike {
     zones: Vec<String>,
@@ -47,8 +46,8 @@ struct Alike {
 }
 
 impl ZoneTable {
-    /// The offsets from an instant over so many days. No zone changes its offset twice a day, so one
-    /// look a day finds every change.
+    /// Builds the table for `days` days starting at `from`. No zone changes its offset twice a day, so sampling once a
+    /// day finds every change.
     pub fn of(from: Timestamp, days: u32) -> Self {
         let offsets = |zone: Tz| {
             let mut offsets = Offsets { first: ZoneDatabase.offset(zone, from), then: Vec::new() };
@@ -74,7 +73,7 @@ impl Clocks for ZoneTable {
     }
 }
 
-/// The instant, in whole seconds, at which the offset becomes another; it differs between the two.
+/// Finds the second at which the zone's offset changes, by binary search. The offsets at `from` and `to` must differ.
 pub(super) fn change(clocks: &impl Clocks, zone: Tz, from: Timestamp, to: Timestamp) -> Timestamp {
     let before = clocks.offset(zone, from);
     let (mut low, mut high) = (from.timestamp(), to.timestamp());
@@ -109,7 +108,7 @@ mod tests {
 
     #[test]
     fn the_table_tells_the_offset_of_every_zone_as_the_database_does() {
-        // Changes of the clock in Europe, in America and on Lord Howe are among these days.
+        // These periods include clock changes in Europe, in America and on Lord Howe Island.
         for from in ["2026-03-01T00:30:00Z", "2026-09-20T11:59:00Z", "2026-10-20T23:00:00Z"] {
             let from: Timestamp = from.parse().unwrap();
             let sent = serde_json::to_string(&ZoneTable::of(from, 40)).unwrap();

@@ -1,4 +1,4 @@
-//! When a policy applies (docs/rules.md, section 4).
+//! The conditions under which a policy applies (docs/rules.md, section 4).
 
 use super::clocks::ZoneDatabase;
 use super::labels::RequiredLabels;
@@ -26,11 +26,11 @@ pub enum Weekday {
 }
 
 impl Weekday {
-    /// The week, from Monday.
+    /// All days, starting with Monday.
     pub const ALL: [Self; 7] =
         [Self::Monday, Self::Tuesday, Self::Wednesday, Self::Thursday, Self::Friday, Self::Saturday, Self::Sunday];
 
-    /// The full name in lower case.
+    /// Returns the full lowercase name.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Monday => "monday",
@@ -43,7 +43,7 @@ impl Weekday {
         }
     }
 
-    /// The full name with a capital letter.
+    /// Returns the full display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Monday => t!(policy.monday),
@@ -56,7 +56,7 @@ impl Weekday {
         }
     }
 
-    /// The short name, such as "Mon".
+    /// Returns the short display name, such as "Mon".
     pub const fn short_title(self) -> &'static str {
         match self {
             Self::Monday => t!(policy.monday_short),
@@ -78,7 +78,7 @@ impl From<chrono::Weekday> for Weekday {
 
 impl FromStr for Weekday {
     type Err = ();
-    /// Full or three letters, any case.
+    /// Parses a full or three-letter name, ignoring case.
     fn from_str(text: &str) -> Result<Self, ()> {
         let text = lower(text.trim());
         Self::ALL.into_iter().find(|day| day.word() == text || day.word()[..3] == text).ok_or(())
@@ -95,7 +95,7 @@ pub struct Hours {
     end: u8,
 }
 
-/// Hours as they are stored, before they are checked.
+/// The stored form of [`Hours`], before validation.
 #[derive(Deserialize)]
 struct StoredHours {
     start: i64,
@@ -110,8 +110,8 @@ impl TryFrom<StoredHours> for Hours {
 }
 
 impl Hours {
-    /// Hours from `start` (0 to 23) to `end` (0 to 24; 0 is midnight, like 24).
-    /// Errors name the field at fault, `startHour` or `endHour`, and what is allowed.
+    /// Creates a range from `start` (0 to 23) to `end` (0 to 24, with both 0 and 24 meaning midnight). An error holds
+    /// the invalid field, `startHour` or `endHour`, and a message.
     pub fn new(start: i64, end: i64) -> Result<Self, (&'static str, &'static str)> {
         let start = u8::try_from(start).ok().filter(|hour| *hour <= 23);
         let start = start.ok_or(("startHour", t!(policy_errors.start_hour_invalid)))?;
@@ -123,17 +123,17 @@ impl Hours {
         Ok(Self { start, end: if end == 0 { 24 } else { end } })
     }
 
-    /// The first hour inside.
+    /// Returns the inclusive start hour.
     pub const fn start(self) -> u8 {
         self.start
     }
 
-    /// The first hour outside; 24 is midnight.
+    /// Returns the exclusive end hour. Midnight is 24.
     pub const fn end(self) -> u8 {
         self.end
     }
 
-    /// Whether a local hour is inside; a start after the end crosses midnight.
+    /// Whether a local hour is in the range. A range whose start is after its end crosses midnight.
     pub const fn contains(self, hour: u8) -> bool {
         if self.start < self.end {
             hour >= self.start && hour < self.end
@@ -143,55 +143,54 @@ impl Hours {
     }
 }
 
-/// How weekdays and hours are combined.
+/// The way in which the weekday and hour conditions are combined.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum TimeMatch {
-    /// Day and hours must both hold.
+    /// Both the weekday and the hour must match.
     #[default]
     All,
-    /// Either is enough.
+    /// Either the weekday or the hour must match.
     Any,
 }
 
-/// All restrictions are combined with AND; an absent one does not restrict.
+/// The conditions of a policy. All must match, and an absent condition matches everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Conditions {
     /// Names of environments, compared by [`crate::names::same`].
     pub environments: BTreeSet<String>,
-    /// Labels that a target must have, its environment's or its cluster's.
+    /// The labels that the target's environment or cluster must have.
     #[serde(default, skip_serializing_if = "RequiredLabels::is_empty")]
     pub labels: RequiredLabels,
     pub weekdays: BTreeSet<Weekday>,
     pub hours: Option<Hours>,
-    /// The zone of weekdays and hours; the organization's when absent.
+    /// The time zone for weekdays and hours. Defaults to the organization's.
     pub timezone: Option<Tz>,
     pub time_match: TimeMatch,
-    /// Whether a request must give a reason where the policy applies. It does not decide
-    /// whether the policy applies.
+    /// Whether requests under the policy must give a reason. Doesn't affect whether the policy applies.
     pub require_reason: bool,
-    /// What happens to a request from a job that no known member started. Absent, requests of service accounts are blocked,
-    /// and others are not. It does not decide whether the policy applies either.
+    /// The handling of requests from jobs that no known member started. If absent, only service accounts are blocked.
+    /// Doesn't affect whether the policy applies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown_trigger: Option<UnknownTrigger>,
 }
 
-/// What a policy does with a request from a job that no known member started.
+/// A policy's handling of a request from a job that no known member started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum UnknownTrigger {
     /// The request is refused.
     Block,
-    /// The request is refused, and so is one whose job only says who started it, without an ID token as proof.
+    /// The request is refused. A job that names its starter without an ID token as proof is refused too.
     BlockUnproved,
     /// The owner of the API token counts as the requester.
     Allow,
 }
 
 impl UnknownTrigger {
-    /// The word for it.
+    /// Returns the serialized name.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Block => "block",
@@ -200,9 +199,9 @@ impl UnknownTrigger {
         }
     }
 
-    /// Whether the first is at least as strict as the second, whoever's token opens the request.
+    /// Whether `one` is at least as strict as `other`, for every kind of token.
     pub fn covers(one: Option<Self>, other: Option<Self>) -> bool {
-        // Only service accounts are blocked where nothing is said.
+        // The default blocks only service accounts.
         let strictness = |asked: Option<Self>| match asked {
             Some(Self::Allow) => 0,
             None => 1,
@@ -214,17 +213,17 @@ impl UnknownTrigger {
 }
 
 impl Conditions {
-    /// Whether nothing restricts when the policy applies.
+    /// Whether no condition restricts when the policy applies.
     pub fn always(&self) -> bool {
         self.environments.is_empty() && self.labels.is_empty() && self.weekdays.is_empty() && self.hours.is_none()
     }
 
-    /// The zone in which weekdays and hours are read.
+    /// Returns the time zone for weekdays and hours.
     pub fn zone(&self, organization_zone: Tz) -> Tz {
         self.timezone.unwrap_or(organization_zone)
     }
 
-    /// Whether a local day and hour is inside, `timeMatch` included; absent restrictions hold.
+    /// Whether a local day and hour match the time conditions, combined according to `timeMatch`.
     pub fn covers(&self, day: Weekday, hour: u8) -> bool {
         let on_day = self.weekdays.contains(&day);
         match (self.weekdays.is_empty(), self.hours) {
@@ -238,25 +237,26 @@ impl Conditions {
         }
     }
 
-    /// Whether weekdays and hours hold at an instant. An instant has exactly one local time, so
-    /// gaps and folds cannot make this ambiguous.
+    /// Whether the weekday and hour conditions match at `at`. An instant has exactly one local time, so daylight saving
+    /// changes can't make the result ambiguous.
     pub fn hold_at(&self, at: Timestamp, organization_zone: Tz) -> bool {
         let (day, hour) = local(at, self.zone(organization_zone));
         self.covers(day, hour)
     }
 
-    /// Whether they hold for a target, at some time: the name of its environment and its labels.
+    /// Whether the environment and label conditions match a target. Ignores time.
     pub fn hold_for(&self, target: &Target, directory: &Directory) -> bool {
         self.hold_in(directory.environment_name(target))
             && (self.labels.is_empty() || self.labels.hold(&directory.labels_at(target)))
     }
 
-    /// Whether they ask for an environment's name or for labels.
+    /// Whether there's an environment or label condition.
     pub fn limits_targets(&self) -> bool {
         !self.environments.is_empty() || !self.labels.is_empty()
     }
 
-    /// Whether the environments among them hold for a target in the environment of that name, `None` where it has none.
+    /// Whether the environment condition matches this environment name. Pass `None` for a target without an
+    /// environment.
     pub fn hold_in(&self, environment: Option<&str>) -> bool {
         self.environments.is_empty()
             || environment.is_some_and(|name| {
@@ -265,14 +265,13 @@ impl Conditions {
             })
     }
 
-    /// The keys of the environments, for comparing many names with them as [`Self::hold_in`] compares one.
+    /// Returns the name keys of the environments, for matching many names like [`Self::matches_environment`] does.
     pub fn environment_keys(&self) -> BTreeSet<String> {
         self.environments.iter().map(|name| crate::names::key(name)).collect()
     }
 
-    /// Whether the conditions hold at an instant for a target in the environment of that name,
-    /// with the finding for each restriction. What holds is decided by [`Self::hold_in`] and
-    /// [`Self::hold_at`]; this adds the words. Labels have [their own](RequiredLabels::check).
+    /// Returns findings that explain the results of [`Self::matches_environment`] and [`Self::matches_time`]. Labels
+    /// have [their own check](RequiredLabels::check).
     pub fn check(&self, at: Timestamp, environment: Option<&str>, organization_zone: Tz) -> Vec<Finding> {
         let mut findings = Vec::new();
         if !self.environments.is_empty() {
@@ -330,7 +329,7 @@ impl Conditions {
         }
     }
 
-    /// The conditions in a few words, "always" when there are none.
+    /// Summarizes the conditions, or returns "always" if there are none.
     pub fn sentence(&self, organization_zone: Tz) -> String {
         let mut parts = Vec::new();
         if !self.environments.is_empty() {
@@ -356,7 +355,6 @@ impl Conditions {
     }
 }
 
-/// The local day and hour of an instant.
 fn local(at: Timestamp, zone: Tz) -> (Weekday, u8) {
     LocalTime::of(at, zone, &ZoneDatabase).day_and_hour()
 }
@@ -426,7 +424,7 @@ mod tests {
 
     #[test]
     fn a_condition_holds_for_every_spelling_of_its_environment() {
-        // Typed on a keyboard that composes letters, and on one that does not.
+        // The name appears in both composed and decomposed Unicode form.
         let only = Conditions { environments: BTreeSet::from(["Pre\u{301}-prod".to_owned()]), ..Conditions::default() };
         for name in ["Pré-prod", "PRÉ-PROD", "pre\u{301}-prod", "Pre-prod"] {
             assert_eq!(only.hold_in(Some(name)), name != "Pre-prod", "{name}");

@@ -1,5 +1,5 @@
-//! A template as people write it: in forms, in REST bodies and in
-//! files. Unknown fields are refused, so that a typing error never weakens a policy.
+//! The input format for policies in forms, REST bodies and files. Unknown fields are rejected, so a typo never weakens
+//! a policy.
 
 use super::labels::{LabelValues, RequiredLabels};
 use super::reminders::RemindersBody;
@@ -12,7 +12,7 @@ use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A policy, as you write it.
+/// The definition of a policy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -20,16 +20,16 @@ pub struct PolicyBody {
     pub name: String,
     #[serde(default)]
     pub description: String,
-    /// organization, project, cluster or environment.
+    /// The policy's scope: `organization`, `project`, `cluster` or `environment`.
     pub scope: String,
-    /// Keys of actions. Leave empty for all actions except `exceptActions`.
+    /// The keys of the protected actions. Leave empty for all actions except `exceptActions`.
     #[serde(default)]
     pub actions: Vec<String>,
     /// Keys of actions that aren't protected, if `actions` is empty. To avoid locking yourself out, add
     /// `environment.policy_update` and `break_glass.initiate`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub except_actions: Vec<String>,
-    /// Who can approve. Leave out for everyone with `requests.review`. People required by the quorum can always
+    /// The people who can approve. Omit for everyone with `requests.review`. People required by the quorum can always
     /// approve.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approvers: Option<ApproversBody>,
@@ -45,12 +45,12 @@ pub struct PolicyBody {
     /// Whether members who are away can have a delegate approve for them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_delegates: bool,
-    /// Whom to notify if a request waits long. Leave out for no one.
+    /// Reminders and escalation for requests that wait a long time. Omit to notify no one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<RemindersBody>,
 }
 
-/// Ids, names or email addresses.
+/// The approvers of a policy, as IDs, names or email addresses.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
@@ -60,7 +60,7 @@ pub struct ApproversBody {
     pub org_roles: Vec<String>,
 }
 
-/// How many approvals a policy needs, and from whom.
+/// The number of approvals that a policy needs, and the approvers that it requires.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
@@ -84,7 +84,7 @@ impl Default for QuorumBody {
     }
 }
 
-/// When a policy applies. Fields that you leave out limit nothing.
+/// The conditions under which a policy applies. Omitted fields match everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
@@ -102,28 +102,27 @@ pub struct ConditionsBody {
     pub end_hour: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timezone: Option<String>,
-    /// all or any.
+    /// Whether both weekdays and hours must match (`all`), or just one of them (`any`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_match: Option<String>,
     pub require_reason: bool,
-    /// What to do if no one knows who started the job that opens a request: block, block-unproved or allow. Leave out to
-    /// block only service accounts. With block-unproved, jobs must prove who started them with an ID token.
+    /// The handling of requests from jobs whose starter is unknown: `block`, `block-unproved` or `allow`. Omit to block
+    /// only service accounts. With `block-unproved`, jobs must prove who started them with an ID token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unknown_trigger: Option<String>,
 }
 
-/// More approvals than any organization has members are a typing error.
+/// The maximum number of approvals or teams. A higher number is almost certainly a typo.
 const MOST: i64 = 1000;
 
-/// More names of environments than this in one policy are a mistake.
 const MOST_ENVIRONMENTS: usize = 50;
 
-/// No environment has a longer name, and no cluster counts as one that does.
+/// The longest name that an environment can have, which also applies to a cluster that stands in for one.
 const LONGEST_ENVIRONMENT: usize = 63;
 
 impl PolicyBody {
-    /// Checks everything at once and gives the template, or an error for each field that cannot
-    /// be accepted. `roster` resolves members, teams and org roles, `known` the actions.
+    /// Validates all fields and returns the template. `roster` resolves members, teams and org roles, and
+    /// `known_actions` resolves actions.
     pub fn check(&self, roster: &Roster, known: &Actions) -> Result<Template, FieldErrors> {
         let mut errors = FieldErrors::default();
         let name = required_line(&mut errors, "name", &self.name, 120);
@@ -161,7 +160,7 @@ impl PolicyBody {
         })
     }
 
-    /// The same for saving: a quorum that asks for nothing is refused.
+    /// Like [`Self::check`], but also rejects a quorum that requires nothing.
     pub fn check_for_save(&self, roster: &Roster, known: &Actions) -> Result<Template, FieldErrors> {
         let checked = self.check(roster, known);
         if !self.quorum.asks_for_nothing() {
@@ -172,7 +171,7 @@ impl PolicyBody {
         Err(errors)
     }
 
-    /// A template in the shape in which it is written: members and teams by id, org roles by name.
+    /// Converts a template to the input format, with members and teams as IDs and org roles as names.
     pub fn of(template: &Template, roster: &Roster) -> Self {
         let role_names = |ids: &BTreeSet<_>| ids.iter().map(|id| roster.role_name(*id).to_owned()).collect();
         let conditions = &template.conditions;
@@ -214,7 +213,7 @@ impl PolicyBody {
 }
 
 impl QuorumBody {
-    /// As [`Quorum::asks_for_nothing`].
+    /// Whether the quorum needs no approval at all.
     fn asks_for_nothing(&self) -> bool {
         let none = [&self.required_user_ids, &self.required_team_ids, &self.required_org_roles];
         self.min_approvals == 0 && self.min_distinct_teams == 0 && none.iter().all(|named| named.is_empty())
@@ -320,7 +319,7 @@ fn actions(errors: &mut FieldErrors, field: &str, texts: &[String], known: &Acti
     parse_each(errors, field, texts, |text| known.find(text).map_err(|unknown| unknown.to_string()))
 }
 
-/// The actions that "every action" leaves out.
+/// Resolves and validates `exceptActions`.
 fn actions_left_out(errors: &mut FieldErrors, body: &PolicyBody, known: &Actions) -> BTreeSet<Action> {
     let except = actions(errors, "exceptActions", &body.except_actions, known);
     if !except.is_empty() && !body.actions.is_empty() {

@@ -1,9 +1,9 @@
-//! Changes of resources that would lead out of a gate.
+//! Detects resource changes that would remove a target from a policy.
 //!
-//! Names, hosting clusters, labels and the organization's time zone decide which policies match.
-//! Where changes of policies are protected (`environment.policy_update`), none of these may take a
-//! target out of a policy: that would loosen its gate without the approval that unbinding needs.
-//! Pipelines name their targets by text, so a name that passes to another resource counts, too.
+//! Names, hosting clusters, labels and the organization's time zone determine which policies match. A target is guarded
+//! if a policy protects `environment.policy_update` there. Such changes must not remove a guarded target from a policy,
+//! because that would skip the approval that unbinding needs. Pipelines refer to targets by name, so moving a name to
+//! another resource counts too.
 
 use super::{Binding, Mode, Policy, PolicySet};
 use crate::action::{Action, Definition};
@@ -12,17 +12,17 @@ use crate::labels::LabelsAt;
 use crate::resources::{Directory, Environment, Place, Scope, Target};
 use std::collections::BTreeSet;
 
-/// A target and a policy that would gate it no more.
+/// A target, and a policy that would no longer apply to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Loss {
-    /// The target in words, as it is named before the change.
+    /// The target's name before the change.
     pub target: String,
     pub policy: String,
 }
 
 impl PolicySet {
-    /// The policies that hold at a target as far as its place, its environment's name and its labels go, whatever
-    /// the action and the time, and that are enforced there.
+    /// Returns the policies that are enforced at a target according to their bindings, environments and labels. Ignores
+    /// the action and the time.
     pub(crate) fn holding(&self, target: &Target, directory: &Directory) -> Vec<&Policy> {
         let here = |binding: &Binding| binding.mode == Mode::Enforce && binding.place.holds(target, directory);
         let holds = |policy: &&Policy| {
@@ -31,7 +31,7 @@ impl PolicySet {
         self.policies.iter().filter(holds).collect()
     }
 
-    /// What a change of resources would take out of the policies that hold at guarded targets.
+    /// Returns the policies that guarded targets would lose through a resource change.
     pub fn lost(&self, before: &Directory, after: &Directory) -> Vec<Loss> {
         let lost = self.guarded(changed_targets(before, after), before).flat_map(|(target, held)| {
             self.no_longer_holding(held, &target, after).map(move |policy| (policy, target))
@@ -40,7 +40,7 @@ impl PolicySet {
             .collect()
     }
 
-    /// Each policy that a change of resources would take a target out of, guarded or not, with that target.
+    /// Returns each policy that a target, guarded or not, would lose through a resource change, with that target.
     pub fn uncovered<'a>(&'a self, before: &Directory, after: &Directory) -> Vec<(&'a Policy, Target)> {
         let lost = changed_targets(before, after).flat_map(|target| {
             self.no_longer_holding(self.holding(&target, before), &target, after).map(move |policy| (policy, target))
@@ -58,8 +58,8 @@ impl PolicySet {
         held.into_iter().filter(move |policy| !left.contains(&policy.id))
     }
 
-    /// A policy that holds at a guarded target as one resource is in it, and not where another one takes its place: for a
-    /// name that passes from one to the other. `now` has the bindings by which that one is judged.
+    /// Returns a policy that a guarded target would lose if a name moved from the resource `earlier` to the resource
+    /// `later`. `now` holds the bindings that apply to `later`.
     pub fn lost_by_name<'a>(
         &'a self,
         (earlier, before): (Place, &'a Directory),
@@ -88,8 +88,8 @@ impl PolicySet {
         })
     }
 
-    /// Whether another meaning of an action would take something out of a policy that holds at a guarded target: requests
-    /// for it could be aimed at another kind of target, at which that policy doesn't hold.
+    /// Returns a policy that a guarded target would lose if an action were redefined. That happens if requests could
+    /// then name another kind of target, at which the policy isn't enforced.
     pub fn lost_by(&self, after: &Definition, directory: &Directory) -> Option<Loss> {
         let action = after.action;
         let before = directory.actions().definition(action)?;
@@ -111,8 +111,8 @@ impl PolicySet {
         })
     }
 
-    /// The policies, by name, whose hours or weekdays are those of the organization's zone, and which
-    /// are enforced where changes of policies are protected.
+    /// Returns the names of the policies that are enforced at guarded targets and whose hours or weekdays use the
+    /// organization's time zone.
     pub fn tied_to_the_zone(&self, directory: &Directory) -> Vec<&str> {
         let held: BTreeSet<TemplateId> =
             self.guarded(targets(directory), directory).flat_map(|(_, held)| held).map(|policy| policy.id).collect();
@@ -124,8 +124,7 @@ impl PolicySet {
         self.policies.iter().filter(tied).map(|policy| policy.template.name.as_str()).collect()
     }
 
-    /// Those among the targets at which a policy protects changes of what gates them, at some time, each with the
-    /// policies that hold there.
+    /// Returns the targets at which a policy protects policy changes at any time, each with its enforced policies.
     fn guarded<'a>(
         &'a self,
         targets: impl Iterator<Item = Target> + 'a,
@@ -139,14 +138,14 @@ impl PolicySet {
     }
 }
 
-/// The targets that bindings and conditions see differently after a change. Most targets stay as they are.
+/// Returns the targets whose places, environment name or labels change. Most targets are unaffected.
 fn changed_targets<'a>(before: &'a Directory, after: &'a Directory) -> impl Iterator<Item = Target> + 'a {
     let stays = |target: &Target| target.environment.is_none_or(|id| after.environment(id).is_some());
     let all = targets(before).chain(on_clusters(before)).filter(stays);
     all.filter(|target| Marks::of(target, before) != Marks::of(target, after))
 }
 
-/// The targets of a kind that a request could name instead of this one: what holds it, or what stands in it.
+/// Returns the targets of the given kind that contain or are inside `target`, which a request could name instead.
 fn around(target: &Target, kind: Scope, directory: &Directory) -> Vec<Target> {
     let cluster = directory.cluster_of(target);
     match kind {
@@ -170,7 +169,7 @@ fn around(target: &Target, kind: Scope, directory: &Directory) -> Vec<Target> {
     }
 }
 
-/// What bindings and conditions see of a target.
+/// The attributes of a target that bindings and conditions match against.
 #[derive(PartialEq, Eq)]
 struct Marks<'a> {
     places: Vec<Place>,
@@ -188,7 +187,7 @@ impl<'a> Marks<'a> {
     }
 }
 
-/// Every target whose gate depends on names, labels and hosting: environments, clusters, and clusters within
+/// Returns all targets whose policies depend on names, labels and hosting: environments, clusters, and clusters within
 /// projects.
 fn targets(directory: &Directory) -> impl Iterator<Item = Target> {
     let environments = directory.environments().map(Target::of);
@@ -200,7 +199,7 @@ fn targets(directory: &Directory) -> impl Iterator<Item = Target> {
     environments.chain(clusters)
 }
 
-/// Environments that no cluster hosts, on each cluster. These have the labels of both.
+/// Pairs each unhosted environment with each cluster. These targets have the labels of both.
 fn on_clusters(directory: &Directory) -> impl Iterator<Item = Target> {
     let unhosted = |environment: &&Environment| environment.cluster.is_none();
     directory.environments().filter(unhosted).flat_map(|environment| {

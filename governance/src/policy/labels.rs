@@ -9,28 +9,27 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-/// The labels that conditions ask for: each key, with one of its values.
+/// A label condition. A target must have every key, with one of that key's accepted values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct RequiredLabels(BTreeMap<String, BTreeSet<String>>);
 
 impl RequiredLabels {
-    /// Whether they ask for nothing.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The keys with the values that each can have.
+    /// Returns each key with its accepted values.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &BTreeSet<String>)> {
         self.0.iter().map(|(key, values)| (key.as_str(), values))
     }
 
-    /// Whether a target with these labels has all of them.
+    /// Whether a target with these labels meets the condition.
     pub fn hold(&self, labels: &LabelsAt<'_>) -> bool {
         self.0.iter().all(|(key, values)| has(labels, key, values))
     }
 
-    /// Whether every target that has all of these has all of the others, too.
+    /// Whether every target that meets this condition also meets `others`.
     pub fn include(&self, others: &Self) -> bool {
         others.0.iter().all(|(key, accepted)| {
             let own = self.0.iter().find(|(own, _)| names::same(own, key));
@@ -38,7 +37,7 @@ impl RequiredLabels {
         })
     }
 
-    /// Whether a target has each of them, in words. `whose` names it: "this environment".
+    /// Returns a finding for each required label. `target_name` describes the target: "this environment".
     pub fn check(&self, labels: &LabelsAt<'_>, whose: &str) -> Vec<Finding> {
         let finding = |(key, values): (&String, &BTreeSet<String>)| {
             let required = one_of(key, values);
@@ -53,19 +52,19 @@ impl RequiredLabels {
         self.0.iter().map(finding).collect()
     }
 
-    /// Each as a text: "tier: critical or high".
+    /// Formats each required label as "tier: critical or high".
     pub fn texts(&self) -> Vec<String> {
         self.0.iter().map(|(key, values)| one_of(key, values)).collect()
     }
 
-    /// All of them, to follow what they limit: "where tier is critical and team is payments". `None` where there are none.
+    /// Returns the condition as a clause: "where tier is critical and team is payments". `None` if it's empty.
     pub fn sentence(&self) -> Option<String> {
         let each: Vec<String> =
             self.0.iter().map(|(key, values)| t!(policy.label_is, key, values = any_of(values))).collect();
         (!each.is_empty()).then(|| t!(policy.where_labels, labels = each.join(t!(policy.spaced_and))))
     }
 
-    /// Reads what somebody wrote, with an error for each label that can't be asked for.
+    /// Validates user input, and adds an error for each invalid label.
     pub(super) fn read(errors: &mut FieldErrors, field: &str, written: &BTreeMap<String, LabelValues>) -> Self {
         let mut required = Self::default();
         if written.len() > labels::MOST {
@@ -86,7 +85,7 @@ impl RequiredLabels {
         required
     }
 
-    /// The same as it is written.
+    /// Converts the condition to the input format.
     pub(super) fn written(&self) -> BTreeMap<String, LabelValues> {
         let written = |values: &BTreeSet<String>| LabelValues(values.iter().cloned().collect());
         self.0.iter().map(|(key, values)| (key.clone(), written(values))).collect()
@@ -96,7 +95,7 @@ impl RequiredLabels {
 fn read_one(key: &str, values: &[String]) -> Result<(String, BTreeSet<String>), String> {
     let key = labels::key(key)?;
     if values.is_empty() {
-        // The error is that of an empty value.
+        // Report the same error as for an empty value.
         labels::value(&key, "")?;
     }
     if values.len() > labels::MOST {
@@ -114,7 +113,7 @@ fn accepts(values: &BTreeSet<String>, value: &str) -> bool {
     values.iter().any(|accepted| names::same(accepted, value))
 }
 
-/// "tier: critical or high".
+/// Formats a required label: "tier: critical or high".
 fn one_of(key: &str, values: &BTreeSet<String>) -> String {
     format!("{key}: {}", any_of(values))
 }
@@ -123,12 +122,13 @@ fn any_of(values: &BTreeSet<String>) -> String {
     values.iter().map(String::as_str).collect::<Vec<_>>().join(t!(policy.spaced_or))
 }
 
-/// The values that a label can have, as people write them: one text, or a list.
+/// The accepted values of a label in user input: one string, or a list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LabelValues(pub Vec<String>);
 
 impl LabelValues {
-    /// What the type is called for formats that read a text as it was written, and a text as a list of one.
+    /// The newtype name by which the policy file format recognizes this type, so it can keep scalars as written and
+    /// accept one in place of a list.
     pub(crate) const NAME: &'static str = "LabelValues";
 }
 

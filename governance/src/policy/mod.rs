@@ -1,4 +1,4 @@
-//! Approval policies: what a template says, where it is bound, and when it matches.
+//! Approval policies: templates, their bindings, and the rules for when they match.
 
 pub mod approval;
 pub mod approvals;

@@ -1,8 +1,8 @@
-//! The instants of the coming days at which a policy applies, right across changes of the clock.
+//! Computes the periods in the coming days in which a policy applies, including across clock changes.
 //!
-//! Found by [`Conditions::covers`] itself, at the local time of an instant. What it says changes only where the local day or hour
-//! does: at a full local hour, or where the zone changes its offset (by any amount, at any minute).
-//! So it is asked at each of these instants and at no other: some 24 a day.
+//! The periods come from evaluating [`Conditions::covers`] itself. Its result can change only at a full local hour, or
+//! when the zone's offset changes (by any amount, at any minute). It's evaluated at just those instants, about 24 per
+//! day.
 
 use super::clocks::{Clocks, change};
 use super::{Conditions, Weekday};
@@ -11,7 +11,7 @@ use crate::zone::{Tz, offset_in_words};
 use chrono::{Datelike, Days, TimeDelta, Timelike};
 use serde::{Deserialize, Serialize};
 
-/// By hand, because chrono's formats would make the browser's wasm larger.
+/// Month names. Using chrono's formatting instead would make the wasm larger.
 const MONTHS: [&str; 12] = [
     t!(policy.january),
     t!(policy.february),
@@ -31,33 +31,32 @@ const MONTHS: [&str; 12] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalTime {
     pub at: Timestamp,
-    /// The local time's distance from UTC, in seconds.
+    /// The offset from UTC, in seconds.
     pub offset: i32,
 }
 
-/// A stretch of time, from its first instant to the first after it.
+/// A period from `from` (inclusive) to `to` (exclusive).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
     pub from: LocalTime,
     pub to: LocalTime,
-    /// It had begun before the days that were asked for.
+    /// Whether the period was already under way at the start of the queried range.
     pub began_before: bool,
-    /// It does not end within them.
+    /// Whether the period continues past the end of the queried range.
     pub goes_on: bool,
 }
 
-/// A change of the clock.
+/// A change of a zone's UTC offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockChange {
     pub at: Timestamp,
-    /// The offsets before and after, in seconds.
+    /// The offset before the change. Both offsets are in seconds.
     pub before: i32,
     pub after: i32,
 }
 
-/// Everything between `from` and the end of the local day `days` - 1 days later (7: today and the
-/// next six), as spans in which the conditions of time hold, in order and apart from each other.
-/// A policy that always applies gives one span.
+/// Returns the ordered, disjoint spans in which the time conditions match. The range starts at `from` and covers `days`
+/// local days, so 7 means today and the next six. A policy that always applies yields one span.
 pub fn next_days(
     conditions: &Conditions,
     from: Timestamp,
@@ -92,7 +91,7 @@ pub fn next_days(
     spans
 }
 
-/// The changes of the clock in the same time.
+/// Returns the clock changes in the same range that [`next_days`] covers.
 pub fn clock_changes(zone: Tz, from: Timestamp, days: u32, clocks: &impl Clocks) -> Vec<ClockChange> {
     let until = end(from, days, zone, clocks);
     let mut changes = Vec::new();
@@ -108,8 +107,8 @@ pub fn clock_changes(zone: Tz, from: Timestamp, days: u32, clocks: &impl Clocks)
     changes
 }
 
-/// The first instant of the local day `days` after that of `from`. A midnight that does not exist
-/// is no trouble: the day then begins later.
+/// Returns the first instant of the local day that is `days` after `from`. If a clock change skips midnight, the day
+/// starts later.
 fn end(from: Timestamp, days: u32, zone: Tz, clocks: &impl Clocks) -> Timestamp {
     let date = |at| LocalTime::of(at, zone, clocks).local().date();
     let today = date(from);
@@ -121,7 +120,7 @@ fn end(from: Timestamp, days: u32, zone: Tz, clocks: &impl Clocks) -> Timestamp 
     at
 }
 
-/// The next instant at which the local hour begins anew or the offset changes.
+/// Returns the next instant at which a new local hour starts or the offset changes.
 fn next_change(at: Timestamp, zone: Tz, clocks: &impl Clocks) -> Timestamp {
     let local = LocalTime::of(at, zone, clocks).local();
     let into = TimeDelta::seconds(i64::from(local.minute() * 60 + local.second()))
@@ -135,32 +134,30 @@ fn next_change(at: Timestamp, zone: Tz, clocks: &impl Clocks) -> Timestamp {
 }
 
 impl LocalTime {
-    /// The local time of an instant.
     pub fn of(at: Timestamp, zone: Tz, clocks: &impl Clocks) -> Self {
         Self { at, offset: clocks.offset(zone, at) }
     }
 
-    /// The local weekday and hour.
     pub fn day_and_hour(self) -> (Weekday, u8) {
         let local = self.local();
-        // An hour of the day always fits.
+        // An hour of the day always fits in a `u8`.
         (Weekday::from(local.weekday()), u8::try_from(local.hour()).unwrap_or_default())
     }
 
-    /// "18:00".
+    /// Formats the time of day: "18:00".
     pub fn clock(self) -> String {
         let local = self.local();
         format!("{:02}:{:02}", local.hour(), local.minute())
     }
 
-    /// "Sun 8 Mar".
+    /// Formats the date: "Sun 8 Mar".
     pub fn day(self) -> String {
         let local = self.local();
         let weekday = Weekday::from(local.weekday()).short_title();
         format!("{weekday} {} {}", local.day(), MONTHS[local.month0() as usize])
     }
 
-    /// "UTC+10:30".
+    /// Formats the UTC offset: "UTC+10:30".
     pub fn utc(self) -> String {
         offset_in_words(self.offset)
     }
@@ -169,7 +166,7 @@ impl LocalTime {
         self.at.naive_utc() + TimeDelta::seconds(self.offset.into())
     }
 
-    /// Midnight is the end of the day that it ends.
+    /// Formats the date and time as the end of a span. Midnight becomes 24:00 of the previous day.
     fn ends(self) -> (String, String) {
         if self.local().time() == chrono::NaiveTime::MIN {
             let last = Self { at: self.at - TimeDelta::seconds(1), ..self };
@@ -181,8 +178,8 @@ impl LocalTime {
 }
 
 impl Span {
-    /// In words, in local time: "Fri 6 Mar 18:00 to Mon 9 Mar 09:00". Where the clock changes within it,
-    /// each end has its offset: "Sun 8 Mar 00:00 (UTC-5) to 09:00 (UTC-4)".
+    /// Formats the span in local time: "Fri 6 Mar 18:00 to Mon 9 Mar 09:00". If the clock changes within the span, each
+    /// end shows its offset: "Sun 8 Mar 00:00 (UTC-5) to 09:00 (UTC-4)".
     pub fn says(&self) -> String {
         let with = |time: LocalTime| {
             if self.from.offset == self.to.offset { String::new() } else { format!(" ({})", time.utc()) }
@@ -194,13 +191,13 @@ impl Span {
         } else {
             format!("{} {}{}", self.from.day(), self.from.clock(), with(self.from))
         };
-        // "Now" names no day, so the end does.
+        // "Now" has no date, so the end must show one.
         let day = if self.began_before && day.is_empty() { format!("{last_day} ") } else { day };
         let on = if self.goes_on { t!(policy.span_beyond) } else { "" };
         t!(policy.span, from, day, end, offset = with(self.to), beyond = on)
     }
 
-    /// How long it lasts: "9 h", "1 h 30 min".
+    /// Formats the span's length: "9 h", "1 h 30 min".
     pub fn lasts(&self) -> String {
         let minutes = (self.to.at - self.from.at).num_minutes();
         match (minutes / 60, minutes % 60) {
@@ -212,7 +209,7 @@ impl Span {
 }
 
 impl ClockChange {
-    /// "On Sun 8 Mar at 02:00 clocks go forward to 03:00 (UTC-5 to UTC-4)."
+    /// Describes the change: "On Sun 8 Mar at 02:00 clocks go forward to 03:00 (UTC-5 to UTC-4)."
     pub fn says(&self) -> String {
         let (before, after) =
             (LocalTime { at: self.at, offset: self.before }, LocalTime { at: self.at, offset: self.after });

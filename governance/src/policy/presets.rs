@@ -1,21 +1,21 @@
-//! Policies to start from: three for deployments and off-hours, and two for what
-//! reaches further than a deployment.
+//! Preset policies: three for deployments and off-hours, one for cluster operations, and one for security-sensitive
+//! actions.
 
 use super::draft::{ApproversBody, ConditionsBody, QuorumBody};
 use super::{PolicyBody, WAYS_OUT};
 use crate::action::{Action, Actions, Category};
 
-/// A policy to start from.
+/// A ready-made policy that users can start from.
 #[derive(Clone, Debug)]
 pub struct Preset {
-    /// Stands in the address of the editor.
+    /// The preset's identifier in the editor's URL.
     pub key: &'static str,
-    /// When to use it.
+    /// A hint that says when to use the preset.
     pub when: &'static str,
     pub body: PolicyBody,
 }
 
-/// The presets. The teams that the first three name (SRE, security) have to exist.
+/// Returns all presets. The teams that they name (SRE, security) must exist.
 pub fn presets() -> Vec<Preset> {
     vec![
         Preset {
@@ -131,12 +131,12 @@ pub fn presets() -> Vec<Preset> {
     ]
 }
 
-/// The keys of what "every action" leaves out unless somebody protects it on purpose ([`WAYS_OUT`]).
+/// Returns the keys of [`RECOVERY_ACTIONS`], which "every action" excludes by default.
 pub fn ways_out() -> Vec<String> {
     keys(&WAYS_OUT)
 }
 
-/// The keys of the built-in cluster actions.
+/// Returns the keys of the built-in cluster actions.
 fn cluster_actions() -> Vec<String> {
     let actions = Actions::default();
     let on_clusters = actions.all().filter(|definition| definition.category() == Category::Cluster);

@@ -1,12 +1,12 @@
-//! Which environments are production, by their names: what "all production environments" stands for.
+//! Recognizes production environments by name, which defines "all production environments".
 
 use super::{Mode, Place, PolicySet};
 use crate::names;
 
-/// What production is called where nothing is called otherwise yet.
+/// The default name if no production environment exists yet.
 pub const PRODUCTION: &str = "production";
 
-/// The names among these that mean production, such as "prod-eu"; [`PRODUCTION`] where none does.
+/// Returns the names that mean production, such as "prod-eu", or just [`PRODUCTION`] if there are none.
 pub fn production_names<'a>(known: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let mut found: Vec<String> = known.into_iter().filter(|name| means_production(name)).map(str::to_owned).collect();
     found.sort_by_cached_key(|name| names::key(name));
@@ -14,7 +14,8 @@ pub fn production_names<'a>(known: impl IntoIterator<Item = &'a str>) -> Vec<Str
     if found.is_empty() { vec![PRODUCTION.to_owned()] } else { found }
 }
 
-/// The names of the policies for all production environments that leave out this one, which sounds like production.
+/// Returns the names of the organization-wide production policies that don't cover `environment`, although its name
+/// means production.
 pub fn not_covering<'a>(set: &'a PolicySet, environment: &str) -> Vec<&'a str> {
     let everywhere =
         set.bindings.iter().filter(|binding| binding.place == Place::Organization && binding.mode == Mode::Enforce);
@@ -27,7 +28,7 @@ pub fn not_covering<'a>(set: &'a PolicySet, environment: &str) -> Vec<&'a str> {
     missing.map(|template| template.name.as_str()).collect()
 }
 
-/// Whether one word of a name is production, and none turns it around: "pre-prod" is not production.
+/// Whether a name contains a word for production, and no word that negates it, as in "pre-prod".
 fn means_production(name: &str) -> bool {
     let key = names::key(name);
     let words = || key.split(|letter: char| !letter.is_alphanumeric());

@@ -1,4 +1,4 @@
-//! Which actions a template protects, and every action in words.
+//! Determines which actions a template protects, and describes "every action" with its exceptions.
 
 use super::Template;
 use crate::action::{Action, Actions, Definition};
@@ -6,18 +6,17 @@ use crate::scope::Scope;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-/// The ways out of a gate that nobody can satisfy: changing policies and starting break-glass. "Every action" leaves
-/// them out unless somebody protects them on purpose.
+/// The actions that recover from an unsatisfiable policy: changing policies and starting break-glass. "Every action"
+/// excludes them unless someone protects them on purpose.
 pub const WAYS_OUT: [Action; 2] = [Action::EnvironmentPolicyUpdate, Action::BreakGlassInitiate];
 
 impl Template {
-    /// Whether it protects an action.
     pub fn protects(&self, action: Action) -> bool {
         if self.actions.is_empty() { !self.except_actions.contains(&action) } else { self.actions.contains(&action) }
     }
 
-    /// Whether any request for the action could fall under it. Projects and the organization have no environment and no labels,
-    /// and bindings to clusters and environments don't cover them.
+    /// Whether the policy could apply to any request for the action. Projects and the organization have no environment
+    /// or labels, and bindings to clusters and environments don't cover them.
     pub fn can_apply_to(&self, definition: &Definition) -> bool {
         let reaches = |kind: &Scope| match kind {
             Scope::Environment | Scope::Cluster => true,
@@ -28,20 +27,20 @@ impl Template {
         self.protects(definition.action) && definition.targets.iter().any(reaches)
     }
 
-    /// Whether it can apply to none of the organization's actions.
+    /// Whether the policy can't apply to any of the organization's actions.
     pub fn can_never_apply(&self, actions: &Actions) -> bool {
         !actions.all().any(|definition| self.can_apply_to(definition))
     }
 }
 
-/// "every action", or "every action except starting break-glass and changing policies".
+/// Returns "every action", or a phrase such as "every action except starting break-glass and changing policies".
 pub fn every_action(except: &BTreeSet<Action>, actions: &Actions) -> String {
     t!(policy.every_action_except, exceptions = but_for(except, actions))
 }
 
-/// " except starting break-glass and changing policies"; nothing where nothing is left out.
+/// Returns a suffix such as " except starting break-glass and changing policies". Empty if there are no exceptions.
 pub(super) fn but_for(except: &BTreeSet<Action>, actions: &Actions) -> String {
-    // The ways out are the last of their categories, and starting break-glass is read first.
+    // Reverse the order, so that starting break-glass comes first. The recovery actions are last in their categories.
     let left_out: Vec<Cow<str>> = except.iter().rev().map(|action| doing(*action, actions)).collect();
     match left_out.as_slice() {
         [] => String::new(),
@@ -50,7 +49,7 @@ pub(super) fn but_for(except: &BTreeSet<Action>, actions: &Actions) -> String {
     }
 }
 
-/// The same for the keys of actions, as they are written. What is no key is left out.
+/// Like [`every_action`], with the exceptions given as action keys. Invalid keys are ignored.
 pub fn every_action_but(keys: &[String], actions: &Actions) -> String {
     every_action(&keys.iter().filter_map(|key| key.trim().to_ascii_lowercase().parse().ok()).collect(), actions)
 }

@@ -1,4 +1,4 @@
-//! What a policy needs before it is satisfied (docs/rules.md, section 5).
+//! The approvals that satisfy a policy (docs/rules.md, section 5).
 
 use super::approvals::NeededApprovals;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
@@ -7,19 +7,19 @@ use crate::people::Roster;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// All fields are combined with AND. Nothing here is a percentage, unanimous or timed.
+/// The approval requirements of a policy, all of which must be met. There are no percentage, unanimity or time rules.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Quorum {
-    /// How many distinct members must approve.
+    /// The minimum number of distinct approvers.
     pub min_approvals: u32,
-    /// From how many different teams approvals must come; 0 does not restrict.
+    /// The minimum number of distinct teams among the approvers. 0 means no minimum.
     pub min_distinct_teams: u32,
-    /// Members who must approve, whatever the count.
+    /// The members who must approve, regardless of the count.
     pub required_user_ids: BTreeSet<MemberId>,
-    /// Teams of which at least one member must approve, each.
+    /// The teams that must each provide at least one approval.
     pub required_team_ids: BTreeSet<TeamId>,
-    /// Org roles of which at least one holder must approve, each.
+    /// The org roles that must each provide at least one approval.
     pub required_org_roles: BTreeSet<OrgRoleId>,
 }
 
@@ -36,7 +36,7 @@ impl Default for Quorum {
 }
 
 impl Quorum {
-    /// Whether it would be satisfied by nobody at all. Refused at save.
+    /// Whether the quorum needs no approval at all. Such a quorum is rejected on save.
     pub fn asks_for_nothing(&self) -> bool {
         self.min_approvals == 0
             && self.min_distinct_teams == 0
@@ -45,7 +45,7 @@ impl Quorum {
             && self.required_org_roles.is_empty()
     }
 
-    /// What it needs before anyone has approved.
+    /// Returns the approvals that are needed before anyone has approved.
     pub fn needed(&self, roster: &Roster) -> NeededApprovals {
         NeededApprovals {
             count: self.min_approvals as usize,
@@ -57,13 +57,13 @@ impl Quorum {
         }
     }
 
-    /// The quorum in a few words: "2 approvals from 2 different teams, including 1 from SRE and 1 from a tech-lead".
+    /// Describes the quorum: "2 approvals from 2 different teams, including 1 from SRE and 1 from a tech-lead".
     pub fn sentence(&self, roster: &Roster) -> String {
         self.needed(roster).phrase().unwrap_or_else(|| t!(policy.no_approval).to_owned())
     }
 }
 
-/// A name with its indefinite article.
+/// Prefixes a name with "a" or "an".
 pub fn a(name: &str) -> String {
     let article = if lower(name).starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
     format!("{article} {name}")

@@ -1,6 +1,6 @@
-//! Reminders and escalation: who is told, and when, that a request waits long for a policy.
+//! Reminders and escalations for requests that wait a long time for a policy.
 //!
-//! They change who is told, never who may approve: whoever an escalation tells approves only where they could before.
+//! They only affect who is notified. An escalation never makes anyone eligible to approve.
 
 use crate::fields::FieldErrors;
 use crate::ids::TeamId;
@@ -8,26 +8,27 @@ use crate::people::Roster;
 use chrono::TimeDelta;
 use serde::{Deserialize, Serialize};
 
-/// What a template says of requests that wait long. At least one of the two is there.
+/// A template's reminder and escalation settings. At least one of the two is set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Reminders {
-    /// After how many hours those for whom the request waits are told again.
+    /// The number of hours after which the remaining approvers are notified again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remind_after: Option<u32>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub escalation: Option<Escalation>,
 }
 
-/// Telling a team of a request that waits too long.
+/// The settings for notifying a team about a request that has waited too long.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Escalation {
-    /// After how many hours.
+    /// The delay in hours.
     pub after: u32,
+    /// The team to notify.
     pub to: TeamId,
 }
 
-/// One of the two things that happen, each at most once for a request and a version of a policy.
+/// A reminder or an escalation. Each happens at most once per request and policy version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -39,7 +40,7 @@ pub enum Stage {
 }
 
 impl Stage {
-    /// The stable key: for machines.
+    /// Returns the stable, machine-readable key.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Reminder => "reminder",
@@ -56,14 +57,14 @@ impl std::str::FromStr for Stage {
 }
 
 impl Reminders {
-    /// How long after a request became pending each stage comes.
+    /// Returns each stage with its delay since the request became pending.
     pub fn stages(&self) -> impl Iterator<Item = (Stage, TimeDelta)> + use<> {
         let reminder = self.remind_after.map(|hours| (Stage::Reminder, hours));
         let escalation = self.escalation.map(|escalation| (Stage::Escalation, escalation.after));
         reminder.into_iter().chain(escalation).map(|(stage, hours)| (stage, TimeDelta::hours(hours.into())))
     }
 
-    /// "after 4 hours approvers are reminded, after 24 hours SRE is notified".
+    /// Describes the settings: "after 4 hours approvers are reminded, after 24 hours SRE is notified".
     pub fn sentence(&self, roster: &Roster) -> String {
         let reminder = self.remind_after.map(|after| t!(policy.reminder_after, hours = hours(after)));
         let escalation = self.escalation.map(|Escalation { after, to }| {
@@ -73,42 +74,41 @@ impl Reminders {
     }
 }
 
-/// A number of hours in words.
 pub(super) fn hours(hours: u32) -> String {
     t!(policy.hours, count = hours)
 }
 
-/// Reminders. Set a reminder, an escalation, or both.
+/// The reminder settings of a policy. Set a reminder, an escalation, or both.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct RemindersBody {
-    /// 1 to 168. Notifies everyone who can still approve again, once.
+    /// The hours until everyone who can still approve is notified again, once. From 1 to 168.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub remind_after_hours: Option<i64>,
-    /// 1 to 336, and later than `remindAfterHours`. Notifies the team, once.
+    /// The hours until the team is notified, once. From 1 to 336, and more than `remindAfterHours`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub escalate_after_hours: Option<i64>,
-    /// The team to notify, by id or name. This doesn't change who can approve.
+    /// The team to notify, by ID or name. Escalation doesn't change who can approve.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub escalate_to: Option<String>,
 }
 
-/// The longest time before a reminder: a week.
+/// The longest delay of a reminder: one week.
 const LATEST_REMINDER: i64 = 168;
 
-/// The longest time before an escalation: two weeks.
+/// The longest delay of an escalation: two weeks.
 const LATEST_ESCALATION: i64 = 336;
 
 impl RemindersBody {
-    /// Checks it, with an error for each field that cannot be accepted.
+    /// Validates the settings, and adds an error for each invalid field.
     pub(super) fn check(&self, errors: &mut FieldErrors, roster: &Roster) -> Option<Reminders> {
         const REMIND: &str = "reminders.remindAfterHours";
         const ESCALATE: &str = "reminders.escalateAfterHours";
         const TO: &str = "reminders.escalateTo";
         let remind_after = self.remind_after_hours.and_then(|after| within(errors, REMIND, after, LATEST_REMINDER));
         let after = self.escalate_after_hours.and_then(|after| within(errors, ESCALATE, after, LATEST_ESCALATION));
-        // What is no number of hours comes neither before nor after anything.
+        // Check the order only if both numbers are valid.
         if let (Some(first), Some(then)) = (remind_after, after)
             && then <= first
         {
@@ -145,7 +145,7 @@ impl From<&Reminders> for RemindersBody {
     }
 }
 
-/// The hours, where there are so many; otherwise an error.
+/// Returns `value` if it's between 1 and the maximum, and adds an error otherwise.
 fn within(errors: &mut FieldErrors, field: &str, value: i64, most: i64) -> Option<u32> {
     let hours = u32::try_from(value).ok().filter(|_| (1..=most).contains(&value));
     if hours.is_none() {

@@ -1,7 +1,7 @@
-//! Binding resolution: which policies a request must satisfy (docs/rules.md, section 3).
+//! Binding resolution, which finds the policies that a request must satisfy (docs/rules.md, section 3).
 //!
-//! Every binding at any place where the target stands, whose template protects the action and
-//! whose conditions hold, is matched. Nothing overrides and nothing is merged.
+//! A binding matches if its place contains the target, its template protects the action, and the template's conditions
+//! match. Policies never override each other and are never merged.
 
 use super::protects::every_action;
 use super::{Binding, Conditions, Mode, Place, Policy, PolicySet};
@@ -15,26 +15,25 @@ use crate::zone::Tz;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A policy that applies to a request: the version frozen when it was matched, and the bindings
-/// that are its cause.
+/// A policy that applies to a request, frozen at the version that matched, with the bindings that caused the match.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Matched {
     pub policy: Policy,
-    /// The bindings at places of the target, in the order of their levels.
+    /// The matching bindings, ordered by scope.
     pub bindings: Vec<Binding>,
-    /// Enforce if any of the bindings enforces.
+    /// `Enforce` if any of the bindings enforces the policy.
     pub mode: Mode,
 }
 
 impl Matched {
-    /// Whether it gates, rather than only being told of.
+    /// Whether the policy requires approval, rather than only being observed.
     pub fn enforced(&self) -> bool {
         self.mode == Mode::Enforce
     }
 }
 
-/// What resolution found: the matched policies by name, and for every policy, matched or not, why.
+/// The matched policies sorted by name, and a finding for every policy that explains why it did or didn't match.
 #[derive(Clone, Debug, Default)]
 pub struct Resolution {
     pub matched: Vec<Matched>,
@@ -42,7 +41,7 @@ pub struct Resolution {
 }
 
 impl Resolution {
-    /// The matched policies that gate.
+    /// Returns the matched policies that require approval.
     pub fn enforced(&self) -> impl Iterator<Item = &Matched> {
         self.matched.iter().filter(|matched| matched.enforced())
     }
@@ -60,13 +59,11 @@ pub fn resolve(
     resolve_over(set, action, std::slice::from_ref(target), directory, zone, at)
 }
 
-/// Resolves the bindings for an action that touches several targets at once: each policy that
-/// matches at one of them is matched, through all the bindings that are its cause. The finding of
-/// a policy is that of the first target at which it matches, or of the first one where it matches
-/// at none.
+/// Resolves the bindings for an action that affects several targets at once. A policy matches if it matches any target,
+/// and lists the matching bindings of all targets. Its finding describes the first matching target, or the first target
+/// if none matches.
 ///
-/// Takes policies × targets steps: a target stands at four places at most, and only the bindings
-/// there are looked at.
+/// Takes policies × targets steps, because a target is in at most four places and only their bindings are checked.
 pub fn resolve_over(
     set: &PolicySet,
     action: Action,
@@ -112,9 +109,9 @@ pub fn resolve_over(
     resolution
 }
 
-/// What resolution asks of a target, looked up once for all policies.
+/// The attributes of a target that resolution needs, looked up once for all policies.
 struct Stand<'d> {
-    /// "this environment".
+    /// The phrase for the target in findings, such as "this environment".
     noun: &'static str,
     environment: Option<&'d str>,
     labels: LabelsAt<'d>,
@@ -122,7 +119,7 @@ struct Stand<'d> {
 }
 
 impl Stand<'_> {
-    /// As [`Conditions::hold_for`].
+    /// Equivalent to [`Conditions::matches_target`].
     fn suits(&self, conditions: &Conditions) -> bool {
         conditions.hold_in(self.environment) && conditions.labels.hold(&self.labels)
     }
@@ -136,7 +133,7 @@ const fn noun(target: &Target) -> &'static str {
     }
 }
 
-/// The bindings by template and place.
+/// An index of bindings by template and place.
 struct ByPlace<'a>(BTreeMap<(TemplateId, Place), Vec<&'a Binding>>);
 
 impl<'a> ByPlace<'a> {
@@ -149,7 +146,7 @@ impl<'a> ByPlace<'a> {
         Self(all)
     }
 
-    /// The bindings of a template at the places of a target, in the order of their levels.
+    /// Returns a template's bindings at the places that contain the target, ordered by scope.
     fn here(&self, policy: TemplateId, stand: &Stand<'_>) -> impl Iterator<Item = &'a Binding> {
         stand.places.iter().filter_map(move |place| self.0.get(&(policy, *place))).flatten().copied()
     }

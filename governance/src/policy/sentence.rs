@@ -1,4 +1,4 @@
-//! A whole policy as one plain sentence, for whoever is about to save it.
+//! Summarizes a policy in one sentence, which users see before they save it.
 
 use super::approvals::{NeededApprovals, list};
 use super::protects::but_for;
@@ -10,10 +10,11 @@ use crate::zone::Tz;
 use std::collections::BTreeSet;
 
 impl Template {
-    /// "Deployments to production need 2 approvals from 2 different teams, including 1 from SRE, on
-    /// weekdays 18:00–09:00 (Europe/Istanbul); the requester can't approve; after 4 hours approvers are reminded."
+    /// Returns a summary such as "Deployments to production need 2 approvals from 2 different teams, including 1 from
+    /// SRE, on weekdays 18:00–09:00 (Europe/Istanbul); the requester can't approve; after 4 hours approvers are
+    /// reminded."
     ///
-    /// The scope is left out: it says where the policy can be bound, and nothing of what it asks.
+    /// The scope is omitted, because it limits where the policy can be bound and not what it requires.
     pub fn sentence(&self, roster: &Roster, known: &Actions, organization_zone: Tz) -> String {
         let needs = if self.actions.is_empty() { t!(policy.needs_singular) } else { t!(policy.needs_plural) };
         let what = what(self, known);
@@ -66,7 +67,7 @@ impl Template {
     }
 }
 
-/// How many actions are named one by one.
+/// The maximum number of actions to list in full.
 const NAMED: usize = 4;
 
 fn what(Template { actions, except_actions, conditions, .. }: &Template, known: &Actions) -> String {

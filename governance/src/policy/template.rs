@@ -1,4 +1,4 @@
-//! The template: a reusable definition, frozen in a version each time it is saved.
+//! Policy templates: reusable definitions that get a new immutable version on every save.
 
 use super::{Approvers, Conditions, Quorum, Reminders, Scope};
 use crate::action::Action;
@@ -6,43 +6,43 @@ use crate::ids::TemplateId;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// What a template says. [`super::PolicyBody`] is the shape in which people write it.
+/// The content of a policy. [`super::PolicyBody`] is its input format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Template {
     pub name: String,
     pub description: String,
-    /// The kind of resource that it can be bound to.
+    /// The kind of resource that the policy can be bound to.
     pub scope: Scope,
-    /// The actions that it protects; none named is every action but for those excepted.
+    /// The protected actions. Empty means every action except `except_actions`.
     pub actions: BTreeSet<Action>,
-    /// What it does not protect although it protects every action; empty where actions are named.
+    /// The actions excluded from "every action". Empty if `actions` isn't.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub except_actions: BTreeSet<Action>,
-    /// The explicit approvers; `None` leaves approval to everyone who may review.
+    /// The explicit approvers. `None` means everyone who can review requests.
     pub approvers: Option<Approvers>,
     pub quorum: Quorum,
     pub conditions: Conditions,
-    /// Whether the requester may approve their own request. Off unless switched on: separation of duties.
+    /// Whether requesters can approve their own requests. Off by default, for separation of duties.
     pub requester_can_approve: bool,
     /// Whether approvers confirm each approval with a passkey or a code.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub require_step_up: bool,
-    /// Whether approvals by delegates count. Off unless switched on: a policy says who approves, and nobody else does
-    /// until its owners want that.
+    /// Whether approvals by delegates count. Off by default, so only the policy's own approvers count unless its owners
+    /// opt in.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_delegates: bool,
-    /// Who is told of a request that waits long for it. Who may approve does not depend on it.
+    /// The notifications for requests that wait a long time. They don't affect who can approve.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<Reminders>,
 }
 
-/// A template in one immutable version.
+/// One immutable version of a template.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Policy {
     pub id: TemplateId,
-    /// From 1, growing by one with every save.
+    /// Starts at 1 and increases by one with every save.
     pub version: u32,
     pub template: Template,
 }

@@ -1,29 +1,28 @@
-//! The week in which a policy applies, as a picture of seven days by 24 local hours.
+//! A policy's weekly schedule, as a grid of seven days by 24 local hours.
 //!
-//! Drawn by [`Conditions::covers`], which also decides, cell by cell: the picture cannot disagree
-//! with the gate. [`super::next_days`] tells which instants these hours are.
+//! Each cell comes from [`Conditions::covers`], which the gate uses too, so the two can't disagree.
+//! [`super::next_days`] maps these hours to instants.
 
 use super::{Conditions, TimeMatch, Weekday};
 use serde::{Deserialize, Serialize};
 
-/// Which of the 168 local hours of a week are inside: a bit for each hour of each day, from Monday.
+/// The local hours of a week in which a policy applies: one bit per hour for each day, starting with Monday.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Week([u32; 7]);
 
-/// Days that have the same hours, and these hours, in words.
+/// A description of days that have the same hours.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WeekLine {
-    /// "Monday to Friday".
+    /// The days, such as "Monday to Friday".
     pub days: String,
-    /// "00:00 to 09:00 and 18:00 to 24:00", "all day".
+    /// The hours, such as "00:00 to 09:00 and 18:00 to 24:00" or "all day".
     pub hours: String,
 }
 
 const ALL_DAY: u32 = (1 << 24) - 1;
 
 impl Week {
-    /// The week of these conditions.
     pub fn of(conditions: &Conditions) -> Self {
         Self(
             Weekday::ALL.map(|day| {
@@ -32,7 +31,7 @@ impl Week {
         )
     }
 
-    /// The week as the other choice of `timeMatch` would have it, where that makes a difference.
+    /// Returns the week that the opposite `timeMatch` setting would give, if it differs.
     pub fn of_the_other_match(conditions: &Conditions) -> Option<Self> {
         let time_match = match conditions.time_match {
             TimeMatch::All => TimeMatch::Any,
@@ -42,24 +41,24 @@ impl Week {
         (other != Self::of(conditions)).then_some(other)
     }
 
-    /// Whether an hour (0 to 23) of a day is inside.
+    /// Whether an hour (0 to 23) of a day is covered.
     pub const fn covers(self, day: Weekday, hour: u8) -> bool {
         self.0[day as usize] >> hour & 1 == 1
     }
 
-    /// Whether every hour is inside.
+    /// Whether every hour is covered.
     pub fn is_whole(self) -> bool {
         self.0 == [ALL_DAY; 7]
     }
 
-    /// How many of the 168 hours are inside.
+    /// Returns how many of the 168 hours are covered.
     pub fn hours(self) -> u32 {
         self.0.iter().map(|hours| hours.count_ones()).sum()
     }
 
-    /// The same in words, for those who do not see the picture: days with the same hours stand together.
-    /// Each day is told for itself, from its first hour to its last, because a weekday in a condition
-    /// is the local day of the instant: "Friday: 22:00 to 06:00" would promise hours of Saturday.
+    /// Returns a text alternative to the grid, which groups days with the same hours. A day's ranges don't cross
+    /// midnight, because a weekday condition means the local calendar day. "Friday: 22:00 to 06:00" would wrongly
+    /// include hours of Saturday.
     pub fn lines(self) -> Vec<WeekLine> {
         if self.0.iter().all(|hours| *hours == self.0[0]) {
             let hours = if self.0[0] == 0 { t!(policy.week_never).to_owned() } else { every_day(self.0[0]) };
@@ -81,13 +80,13 @@ impl Week {
         lines
     }
 
-    /// The lines as one text: "Monday to Friday: 00:00 to 09:00; Saturday, Sunday: all day".
+    /// Joins the lines: "Monday to Friday: 00:00 to 09:00; Saturday, Sunday: all day".
     pub fn says(self) -> String {
         self.lines().iter().map(|line| format!("{}: {}", line.days, line.hours)).collect::<Vec<_>>().join("; ")
     }
 }
 
-/// The runs of hours, each from its first to the hour after its last.
+/// Returns the ranges of consecutive hours in a day's bitmask, with exclusive ends.
 fn runs(hours: u32) -> Vec<(u32, u32)> {
     let inside = |hour: u32| hours >> hour & 1 == 1;
     let starts = (0..24).filter(|hour| inside(*hour) && (*hour == 0 || !inside(hour - 1)));
@@ -102,7 +101,7 @@ fn words(hours: u32) -> String {
     runs(hours).into_iter().map(run).collect::<Vec<_>>().join(t!(policy.spaced_and))
 }
 
-/// Hours that are the same every day may cross midnight in words, too.
+/// Describes hours that are the same every day, as one range across midnight if possible.
 fn every_day(hours: u32) -> String {
     match runs(hours).as_slice() {
         [(0, end), (start, 24)] => t!(policy.hour_range, start, end),
@@ -110,7 +109,7 @@ fn every_day(hours: u32) -> String {
     }
 }
 
-/// Days in words: three and more that follow each other are "Monday to Friday".
+/// Lists days, shortening three or more consecutive ones to "Monday to Friday".
 fn names(days: &[usize]) -> String {
     let title = |day: usize| Weekday::ALL[day].title();
     let runs = days.chunk_by(|one, next| one + 1 == *next);

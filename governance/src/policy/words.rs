@@ -1,7 +1,7 @@
-//! Every field of a template in words, to read a version and to tell versions apart.
+//! Describes each field of a template as text, to display a version and to compare versions.
 //!
-//! Pages, REST, change requests and the command line share these, so that an edit reads the same
-//! wherever it is looked at. Names are those of now.
+//! Pages, the REST API, change requests and the CLI share these texts, so an edit reads the same everywhere. Members,
+//! teams and roles appear under their current names.
 
 use super::protects::every_action;
 use super::reminders::hours as in_hours;
@@ -13,12 +13,13 @@ use crate::people::Roster;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
-/// A field of a policy, in words.
+/// A policy field with its value as text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct FieldWords {
     /// The field's name, as the editor shows it.
     pub field: String,
+    /// The field's value, as text.
     pub says: String,
 }
 
@@ -28,11 +29,13 @@ pub struct FieldWords {
 pub struct FieldChange {
     /// The field's name, as the editor shows it.
     pub field: String,
+    /// The old value, as text.
     pub was: String,
+    /// The new value, as text.
     pub is: String,
 }
 
-/// Every field with what it says, in the order of the editor.
+/// Describes every field, in the editor's order.
 pub fn words(template: &Template, roster: &Roster, known: &Actions) -> Vec<FieldWords> {
     let Template {
         name,
@@ -106,7 +109,7 @@ pub fn words(template: &Template, roster: &Roster, known: &Actions) -> Vec<Field
     texts.into_iter().map(|(field, says)| FieldWords { field: field.to_owned(), says }).collect()
 }
 
-/// The fields that differ: what each was, and what it is.
+/// Returns the fields that differ, with their old and new values.
 pub fn changes(before: &Template, after: &Template, roster: &Roster, known: &Actions) -> Vec<FieldChange> {
     let pairs = words(before, roster, known).into_iter().zip(words(after, roster, known));
     let differing = pairs.filter(|(was, is)| was != is);

@@ -1,28 +1,28 @@
-//! A binding as files write it: a policy by name, and exactly one place.
+//! Bindings in policy files, each with a policy name and exactly one place.
 
 use crate::names;
 use crate::policy::{Mode, Place};
 use crate::resources::{Directory, Environment};
 use serde::{Deserialize, Serialize};
 
-/// A binding, as in a policy file.
+/// A binding in a policy file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[cfg_attr(feature = "openapi", schema(as = PolicyFileBinding))]
 #[serde(deny_unknown_fields)]
 pub struct BindingEntry {
-    /// The policy, by name.
+    /// The policy's name.
     pub policy: String,
-    /// `true` for the whole organization.
+    /// Set to `true` to bind the policy to the whole organization.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub organization: Option<bool>,
-    /// By slug.
+    /// The project's slug.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub project: Option<String>,
-    /// By slug.
+    /// The cluster's slug.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
-    /// By `project/name`.
+    /// The environment, as `project/name`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub environment: Option<String>,
     /// Defaults to `enforce`.
@@ -30,12 +30,13 @@ pub struct BindingEntry {
     pub mode: Mode,
 }
 
+/// Whether the mode is the default, which is omitted from files.
 fn enforces(mode: &Mode) -> bool {
     *mode == Mode::Enforce
 }
 
 impl BindingEntry {
-    /// The entry for a binding of a policy of that name.
+    /// Creates the entry for a binding of the policy with this name.
     pub fn of(policy: &str, place: &Place, mode: Mode, directory: &Directory) -> Self {
         let mut entry = Self { policy: policy.to_owned(), mode, ..Self::default() };
         match *place {
@@ -54,8 +55,8 @@ impl BindingEntry {
         entry
     }
 
-    /// The one place that it names, or the key at fault (empty for the whole entry) and what is
-    /// allowed. `holder` is what holds the resources: "this document", "this organization".
+    /// Resolves the entry's place. An error holds the invalid key (empty for the whole entry) and a message. `holder`
+    /// names the owner of the resources in that message: "this document", "this organization".
     pub fn place(&self, directory: &Directory, holder: &str) -> Result<Place, (&'static str, String)> {
         match (self.organization, &self.project, &self.environment, &self.cluster) {
             (Some(true), None, None, None) => Ok(Place::Organization),
@@ -91,10 +92,11 @@ fn full_name(environment: &Environment, directory: &Directory) -> String {
     format!("{project}/{}", environment.name)
 }
 
-/// How many of the names that there are an error lists.
+/// The maximum number of existing names that an error lists.
 pub(crate) const LISTED: usize = 12;
 
-/// That there is no such thing, and which there are, the first of them; or that several have the same name.
+/// Returns the error message for a name that's ambiguous or unknown. For an unknown name, it lists the first existing
+/// ones.
 pub(crate) fn unknown(holder: &str, noun: &str, text: &str, known: impl Iterator<Item = String>) -> String {
     let (mut known, key): (Vec<String>, _) = (known.collect(), names::key(text));
     let same: Vec<&str> = known.iter().map(String::as_str).filter(|name| names::has_key(name, &key)).collect();

@@ -1,4 +1,4 @@
-//! From a file to the changes that make an organization say the same.
+//! Computes the changes that make an organization match a policy file.
 
 use super::{LISTED, PolicyFile, named, unknown};
 use crate::action::{Action, Actions, CustomAction, Definition};
@@ -10,29 +10,31 @@ use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, PolicyBody,
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
+/// The phrase for the organization in lookup errors.
 const HOLDER: &str = t!(policy_files.holder_organization);
 
-/// A policy of the file.
+/// A policy that the file declares.
 struct Named<'a> {
     name: &'a str,
     id: TemplateId,
-    /// The version that it is in once the file is applied.
+    /// The policy's version after the file is applied.
     version: u32,
-    /// None where it cannot be accepted: then its bindings are not held against it.
+    /// `None` if the policy is invalid, in which case its bindings aren't checked against it.
     scope: Option<Scope>,
 }
 
-/// What the own actions of the file come to.
+/// The changes to custom actions that the file causes.
 struct Own {
-    /// What creates, changes and restores actions, before policies name them.
+    /// The changes that create, update and restore actions. They're applied before policies refer to the actions.
     first: Vec<Change>,
-    /// The actions that the file lets go. They are archived once no policy names them.
+    /// The actions that are missing from the file. They're archived once no policy refers to them.
     gone: BTreeSet<Action>,
-    /// All that there are then, and those that are gone, so that policies that name them are told of that alone.
+    /// All actions after the changes. Includes the removed ones, so a policy that refers to one gets only the error
+    /// about its removal.
     known: Actions,
 }
 
-/// What is wanted at a place.
+/// A binding that the file declares.
 struct Wanted {
     policy: TemplateId,
     version: u32,
@@ -41,14 +43,11 @@ struct Wanted {
 }
 
 impl PolicyFile {
-    /// The changes that make the organization say what the file says; none where it does. `mint`
-    /// gives new ids.
+    /// Returns the changes that make the organization match the file. `new_id` generates IDs.
     ///
-    /// What is let go comes first and what is bound comes last, so that each change is possible when
-    /// its turn comes. Actions are there before policies name them, and go after that.
-    ///
-    /// # Errors
-    /// Every field that cannot be accepted, as `policies[2].quorum.requiredTeamIds`.
+    /// Removals come first and new bindings last, so each change is valid when it's applied. Actions are created before
+    /// policies refer to them, and archived afterwards. Errors are reported with paths such as
+    /// `policies[2].quorum.requiredTeamIds`.
     pub fn changes(&self, facts: &Facts, mut mint: impl FnMut() -> Uuid) -> Result<ChangeSet, FieldErrors> {
         let mut errors = FieldErrors::default();
         let own = self.own_actions(facts.directory.actions(), &mut errors);
@@ -82,7 +81,7 @@ impl PolicyFile {
                 }),
             }
         }
-        // What guards policies and freezes against other meanings of actions is told here, so that a plan tells it, too.
+        // Run the checks that protect policies and freezes from redefined actions here, so plans report them too.
         if self.actions.is_some()
             && errors.is_empty()
             && let Err(obstacle) = set.applied(facts)
@@ -92,7 +91,8 @@ impl PolicyFile {
         errors.or(set)
     }
 
-    /// What makes the organization's own actions those of the file. Without their key, they stay.
+    /// Computes the changes that make the custom actions match the file. There are none if the file has no `actions`
+    /// key.
     fn own_actions(&self, now: &Actions, errors: &mut FieldErrors) -> Own {
         let mut own = Own { first: Vec::new(), gone: BTreeSet::new(), known: now.clone() };
         let Some(bodies) = &self.actions else { return own };
@@ -104,7 +104,7 @@ impl PolicyFile {
                 }
             });
             let Ok(action) = checked else {
-                // Policies can name what has something else wrong with it.
+                // Register an action that's invalid apart from its key, so policies can still refer to it.
                 if let Ok(key @ Action::Custom(_)) = body.key.trim().to_ascii_lowercase().parse() {
                     named.insert(key);
                     let definition = Definition::plain(key);
@@ -135,7 +135,7 @@ impl PolicyFile {
         own
     }
 
-    /// The policies of the file, and what creates or saves them.
+    /// Returns the file's policies, and the changes that create or update them.
     fn policies(
         &self,
         facts: &Facts,
@@ -145,12 +145,12 @@ impl PolicyFile {
     ) -> (Vec<Named<'_>>, Vec<Change>) {
         let (mut all, mut changes): (Vec<Named>, _) = (Vec::new(), Vec::new());
         let stored = names::Index::new(&facts.policies.policies, |policy| policy.template.name.as_str());
-        // What the file names already: policies that are there, and names that are new.
+        // Track the existing policies and new names seen so far, to detect duplicates.
         let (mut kept, mut new) = (BTreeSet::new(), BTreeSet::new());
         for (number, body) in self.policies.iter().enumerate() {
             let name = body.name.trim();
             let there = stored.find(name);
-            // Policies that have the same name already stand in a file as they are spelled.
+            // Existing policies with equivalent names are told apart by their exact spelling.
             let first = match there[..] {
                 [there] => kept.insert(there.id),
                 _ => new.insert(names::key(name)),
@@ -169,7 +169,7 @@ impl PolicyFile {
             gone_actions(number, body, &own.gone, errors);
             let there = there.first().copied();
             let id = there.map_or_else(|| TemplateId(mint()), |policy| policy.id);
-            // What stands as it is needs no check: it may name a team that was deleted since.
+            // Skip validation for an unchanged policy, which could refer to a team that has since been deleted.
             if let Some(same) = there.filter(|policy| named::body(&policy.template, &facts.roster) == *body) {
                 all.push(Named { name, id, version: same.version, scope: Some(same.template.scope) });
                 continue;
@@ -189,7 +189,7 @@ impl PolicyFile {
         (all, changes)
     }
 
-    /// The bindings of the file, each of a policy of the file to a place at its scope.
+    /// Resolves the file's bindings. Each must bind one of the file's policies to a place of that policy's scope.
     fn wanted(&self, policies: &[Named], facts: &Facts, errors: &mut FieldErrors) -> Vec<Wanted> {
         let mut all: Vec<Wanted> = Vec::new();
         let by_name = names::Index::new(policies, |policy| policy.name);
@@ -198,7 +198,7 @@ impl PolicyFile {
             let place = entry.place(&facts.directory, HOLDER).map_err(|(key, says)| errors.add(at(key), says)).ok();
             let found = by_name.find(&entry.policy);
             let Some(policy) = names::declared(&found, &entry.policy, |policy| policy.name) else {
-                // All of them for each binding would be many.
+                // Limit the list, because it's built for each invalid binding.
                 let some = if found.is_empty() { policies.iter().take(LISTED + 1).collect() } else { found };
                 let known = some.into_iter().map(|policy| policy.name.to_owned());
                 errors.add(
@@ -221,7 +221,7 @@ impl PolicyFile {
     }
 }
 
-/// That a policy names no action that the file lets go.
+/// Adds an error for each action that the policy refers to but the file removes.
 fn gone_actions(number: usize, body: &PolicyBody, gone: &BTreeSet<Action>, errors: &mut FieldErrors) {
     for (field, keys) in [("actions", &body.actions), ("exceptActions", &body.except_actions)] {
         let named = keys.iter().filter_map(|key| key.trim().to_ascii_lowercase().parse::<Action>().ok());
@@ -232,7 +232,7 @@ fn gone_actions(number: usize, body: &PolicyBody, gone: &BTreeSet<Action>, error
     }
 }
 
-/// The template of a policy of the file, or its errors under `policies[number]`.
+/// Validates a policy from the file, and reports its errors under `policies[number]`.
 fn checked(
     number: usize,
     body: &PolicyBody,

@@ -1,22 +1,21 @@
-//! Policies as files: all live policies of an organization, their bindings, and its own actions, in the very keys
-//! of the policy test file, to be kept and reviewed next to the code that they protect.
+//! Policy files, which hold an organization's unarchived policies, bindings and custom actions. They use the same keys
+//! as policy test files, and can be versioned and reviewed next to the code that they protect.
 //!
-//! A file is the whole truth for an organization: applying it creates the policies that it names
-//! and that are missing, saves a new version of those that differ, archives those that it does not
-//! name, and makes the bindings equal to its own. Policies are matched by name, so a renamed one is
-//! another one. Because a file without one of its two keys would end everything that stands under
-//! it, both are required, if only as empty lists. Own actions came later: a file without their key leaves them alone,
-//! and one with it is the whole truth for them, too.
+//! A file is the single source of truth for an organization. Applying it creates missing policies, saves a new version
+//! of changed ones, archives unlisted ones, and replaces the bindings. Policies are matched by name, so a renamed
+//! policy is a new one.
+//!
+//! `policies` and `bindings` are required, even if empty, because a forgotten key would otherwise remove everything
+//! under it. `actions` is optional: without it custom actions stay unchanged, and with it the file replaces them too.
 //!
 //! | key | holds |
 //! |---|---|
-//! | `actions` | optional: the organization's own actions, by the fields of [`ActionBody`]. Matched by key |
-//! | `policies` | policies, by the fields of [`PolicyBody`]: members by email address, teams and org roles by name |
+//! | `actions` | optional: custom actions with the fields of [`ActionBody`], matched by key |
+//! | `policies` | policies with the fields of [`PolicyBody`]: members by email address, teams and org roles by name |
 //! | `bindings` | `policy` by name, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
 //!
-//! What is written is in a stable order and leaves out what would be the default anyway, so that
-//! two files differ where two organizations do, and nowhere else. A team or org role that was
-//! deleted has no name any more and stands with its id.
+//! Exported files have a stable order and omit default values, so two files differ only if the organizations do. A
+//! deleted team or org role has no name, so it's written as its ID.
 
 mod binding;
 mod changes;
@@ -38,12 +37,12 @@ use crate::payload::{Digest, Payload};
 use crate::policy::PolicyBody;
 use serde::{Deserialize, Serialize};
 
-/// All policies and bindings of an organization, and its own actions.
+/// All policies, bindings and custom actions of an organization.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PolicyFile {
-    /// The organization's own actions. Leave it out to keep them as they are.
+    /// The organization's custom actions. Omit to keep them unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actions: Option<Vec<ActionBody>>,
     #[serde(serialize_with = "written::policies")]
@@ -52,8 +51,8 @@ pub struct PolicyFile {
 }
 
 impl PolicyFile {
-    /// The live policies of an organization in their current versions, and their bindings: policies
-    /// by name, bindings by policy, level and place. Own actions by key, where there are any.
+    /// Exports an organization's current policies, bindings and custom actions, if any. Policies are sorted by name,
+    /// bindings by policy, scope and place, and actions by key.
     pub fn of(facts: &Facts) -> Self {
         let own = facts.directory.actions().custom().filter(|action| !action.archived);
         let actions: Vec<ActionBody> = own.map(ActionBody::brief).collect();
@@ -80,10 +79,10 @@ impl PolicyFile {
         }
     }
 
-    /// What tells two states of an organization apart: the same for files that say the same in the
-    /// same order.
+    /// Returns a digest that identifies the organization's policy state. Files with the same content in the same order
+    /// have the same digest.
     pub fn digest(&self) -> Digest {
-        // These are texts, numbers and lists: they always have a JSON form.
+        // Strings, numbers and lists always serialize to JSON.
         let json = serde_json::to_value(self).unwrap_or_default();
         Payload::Json { json: json.into(), before: None }.digest()
     }

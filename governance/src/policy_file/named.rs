@@ -1,11 +1,11 @@
-//! A template as a file writes it: everyone and everything by name, in the order of the names.
+//! Converts a template for export to a policy file, with sorted names instead of IDs.
 
 use crate::ids::{MemberId, TeamId};
 use crate::people::Roster;
 use crate::policy::{PolicyBody, Template};
 use std::collections::BTreeSet;
 
-/// The template with members by email address and teams and org roles by name.
+/// Converts a template to a body that lists members by email address, and teams and org roles by name.
 pub(super) fn body(template: &Template, roster: &Roster) -> PolicyBody {
     let mut body = PolicyBody::of(template, roster);
     if let (Some(written), Some(approvers)) = (&mut body.approvers, &template.approvers) {

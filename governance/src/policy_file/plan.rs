@@ -1,4 +1,4 @@
-//! What applying a file would change, in words, and whether it makes gates weaker or stronger.
+//! Plans, which describe what applying a policy file would change, and whether protection gets weaker or stronger.
 
 use super::PolicyFile;
 use crate::Timestamp;
@@ -16,14 +16,14 @@ use crate::policy::{Binding, Change, ChangeSet, Mode, Place, Policy, Scope, Temp
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// What applying a file would change. Empty if nothing differs.
+/// The changes that applying a file would make. Empty if nothing differs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Plan {
     /// The state of policies and bindings that this plan is based on. Send it with the file, so that nothing is applied
     /// if they changed in the meantime.
     pub base: Digest,
-    /// In the order in which they are made.
+    /// The changes, in the order in which they're applied.
     pub changes: Vec<Planned>,
     /// Warnings about the changed policies.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -31,32 +31,32 @@ pub struct Plan {
     pub warnings: Vec<PolicyWarning>,
 }
 
-/// One change of a plan: of a policy, a binding or an action.
+/// One planned change to a policy, a binding or an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Planned {
     pub change: Verb,
-    /// The policy, by name. For a change of an action, the action's name.
+    /// The policy's name. For a change to an action, the action's name.
     pub policy: String,
     /// The action that is created, changed, archived or restored. Absent for changes of policies and bindings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub action: Option<Action>,
-    /// The level of its bindings. `organization` for an action.
+    /// The scope of the policy's bindings. `organization` for an action.
     pub level: Scope,
     /// The new version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<u32>,
-    /// The version that it replaces or archives.
+    /// The version that the change replaces or archives.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current: Option<CurrentVersion>,
-    /// Where it's bound or unbound. For an archived policy, all its bindings.
+    /// The places at which the policy is bound or unbound. For an archived policy, all of its bindings.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "openapi", schema(required = false))]
     pub places: Vec<String>,
-    /// The new mode, or the last one.
+    /// The binding's new mode, or its last mode if it's removed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
-    /// The new policy or action in words.
+    /// A description of the new policy or action.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub says: Option<String>,
     /// The changed fields.
@@ -72,18 +72,18 @@ pub struct Planned {
     pub examples: Vec<String>,
 }
 
-/// The version of a policy that is in force.
+/// The version of a policy that's currently in effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct CurrentVersion {
     pub version: u32,
-    /// Who saved it, by name.
+    /// The name of the member who saved the version.
     pub by: String,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
 }
 
-/// A change of a policy, a binding or an action.
+/// The kind of change to a policy, a binding or an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -101,12 +101,10 @@ pub enum Verb {
 }
 
 impl PolicyFile {
-    /// What applying the file would change at `now`.
-    ///
-    /// # Errors
-    /// Every field that cannot be accepted, as `policies[2].quorum.requiredTeamIds`.
+    /// Returns the plan for applying the file at `now`. Errors are reported with paths such as
+    /// `policies[2].quorum.requiredTeamIds`.
     pub fn plan(&self, facts: &Facts, now: Timestamp) -> Result<Plan, FieldErrors> {
-        // Nothing is made, so any ids will do that no change of the same plan has.
+        // Nothing is stored, so the IDs only have to be unique within the plan.
         let mut minted = 0;
         let set = self.changes(facts, || {
             minted += 1;
@@ -118,14 +116,15 @@ impl PolicyFile {
 }
 
 impl ChangeSet {
-    /// The changes in words, by the names of now. Changes of what is not there any more have none.
+    /// Describes the changes, using current names. Skips changes to things that no longer exist.
     pub fn planned(&self, facts: &Facts, now: Timestamp) -> Vec<Planned> {
         self.planned_within(facts, now, Looks::default())
     }
 
-    /// The same with so many looks for all comparisons: what they do not suffice for is told as perhaps weaker.
+    /// Like [`Self::planned`], with one search budget for all comparisons. Comparisons that exceed it are reported as
+    /// possibly weaker.
     pub fn planned_within(&self, facts: &Facts, now: Timestamp, looks: Looks) -> Vec<Planned> {
-        // Policies are told by what actions mean once the changes are made.
+        // Describe policies with the action definitions as they will be after the changes.
         let actions = self.actions_after(facts.directory.actions());
         let later = (actions != *facts.directory.actions())
             .then(|| Facts { directory: facts.directory.clone().with_actions(actions), ..facts.clone() });
@@ -135,7 +134,7 @@ impl ChangeSet {
 }
 
 impl Planned {
-    /// What it does, in a few words: "Save version 3 of Production Deploy Gate".
+    /// Returns a short title: "Save version 3 of Production Deploy Gate".
     pub fn headline(&self) -> String {
         let Self { policy, places, mode, .. } = self;
         let place = places.join(", ");
@@ -156,19 +155,19 @@ impl Planned {
         }
     }
 
-    /// The key of its action, behind the name: " (terraform.apply)".
+    /// Returns the action's key as a suffix for its name: " (terraform.apply)".
     fn key(&self) -> String {
         self.action.map(|action| format!(" ({action})")).unwrap_or_default()
     }
 
-    /// All of it on one line: "Save version 3 of Production Deploy Gate. Weaker. Approvals: 1 (was: 2)".
+    /// Returns the whole change on one line: "Save version 3 of Production Deploy Gate. Weaker. Approvals: 1 (was: 2)".
     pub fn line(&self) -> String {
         let fields = self
             .fields
             .iter()
             .map(|FieldChange { field, was, is }| t!(policy_files.field_change, field, new = is, old = was));
         let fields = fields.collect::<Vec<_>>().join("; ");
-        // What changes is told by what differs, what is new by what it says.
+        // Show the changed fields for an update, and the description for something new.
         let more = if fields.is_empty() { self.says.clone() } else { Some(fields) };
         let strength = self.effect.map(|effect| effect.strength().to_owned());
         [Some(self.headline()), strength, more].into_iter().flatten().collect::<Vec<_>>().join(". ")
@@ -176,26 +175,27 @@ impl Planned {
 }
 
 impl Plan {
-    /// The policies and actions that would be archived, by name.
+    /// Returns the names of the policies and actions that would be archived.
     pub fn archives(&self) -> impl Iterator<Item = &str> {
         let archives = |planned: &&Planned| matches!(planned.change, Verb::Archive | Verb::ArchiveAction);
         self.changes.iter().filter(archives).map(|planned| planned.policy.as_str())
     }
 }
 
+/// The context for describing the changes in a change set.
 struct Scene<'a> {
     set: &'a ChangeSet,
-    /// What is there now.
+    /// The current state.
     before: &'a Facts,
-    /// The same with the actions that there are once the changes are made.
+    /// The current state, but with the action definitions from after the changes.
     facts: &'a Facts,
     now: Timestamp,
-    /// Shared by all comparisons.
+    /// The search budget that all comparisons share.
     looks: Looks,
 }
 
 impl Scene<'_> {
-    /// The change in words. Only a change of something that is not there has none.
+    /// Describes a change. Returns `None` only if its subject doesn't exist.
     fn planned(&self, change: &Change) -> Option<Planned> {
         Some(match change {
             Change::Create { template, .. } => Planned {
@@ -248,18 +248,19 @@ impl Scene<'_> {
         })
     }
 
-    /// One of the organization's own actions, as it is now.
+    /// Returns the current definition of a custom action.
     fn own(&self, action: Action) -> Option<&CustomAction> {
         self.before.directory.actions().own(action)
     }
 
-    /// Compared where it is enforced before and after; the bindings themselves are changes of their own.
+    /// Describes a new policy version. The versions are compared at the places that stay enforced, because binding
+    /// changes are described separately.
     fn saved(&self, policy: &Policy, template: &Template) -> Planned {
         let unbound = |binding: &Binding| self.set.changes.contains(&Change::Unbind { binding: binding.id });
         let stays = |binding: &&Binding| binding.mode == Mode::Enforce && !unbound(binding);
         let bindings = self.facts.policies.bindings_of(policy.id).filter(stays);
         let places: Vec<Place> = bindings.map(|binding| binding.place).collect();
-        // Without places a comparison would be made as if it were in force everywhere.
+        // Without any places, the comparison would assume that the policy is enforced everywhere.
         let comparison = (!places.is_empty())
             .then(|| compare_within(&policy.template, template, &places, self.facts, self.now, &self.looks));
         let examples = comparison.iter().flat_map(|found| [&found.weaker, &found.stronger]).flatten();

@@ -1,5 +1,5 @@
-//! A policy with what would be the default left out. How many approvals it asks for is always
-//! written: that is what a policy is about.
+//! Serializes policies without their default values. `minApprovals` is always written, because it's the core of a
+//! policy.
 
 use crate::policy::PolicyBody;
 use crate::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
@@ -8,7 +8,7 @@ use crate::policy::reminders::RemindersBody;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
-/// Serializes policies as a file writes them.
+/// Serializes policies in the compact form that files use.
 pub(super) fn policies<S: Serializer>(policies: &[PolicyBody], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_seq(policies.iter().map(Written::from))
 }
@@ -98,7 +98,7 @@ struct Conditions<'a> {
     unknown_trigger: Option<&'a str>,
 }
 
-// Each takes its body apart in full, so that a field that is added cannot be forgotten here.
+// Each conversion destructures its body in full, so a new field can't be forgotten here.
 
 impl<'a> From<&'a PolicyBody> for Written<'a> {
     fn from(body: &'a PolicyBody) -> Self {
@@ -192,6 +192,7 @@ impl<'a> From<&'a RemindersBody> for Reminders<'a> {
     }
 }
 
+/// Whether a list is empty, for `skip_serializing_if`.
 fn none(texts: &&[String]) -> bool {
     texts.is_empty()
 }

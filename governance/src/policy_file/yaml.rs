@@ -1,14 +1,11 @@
-//! The file as YAML, or as JSON, which is YAML too.
+//! Reads and writes policy files as YAML. JSON works too, because it's valid YAML.
 
 use super::PolicyFile;
 use crate::yaml::{Path, Problem, Tree, documents, write};
 use serde::de::IgnoredAny;
 
 impl PolicyFile {
-    /// Reads a file of exactly one document.
-    ///
-    /// # Errors
-    /// The place at which its shape is wrong, with line, column and field.
+    /// Parses a file with exactly one document. An error gives the line, column and field.
     pub fn read(text: &str) -> Result<Self, Problem> {
         let empty = t!(policy_files.empty);
         let mut documents = documents::<Self>(text, empty)?.into_iter();
@@ -22,20 +19,20 @@ impl PolicyFile {
         }
     }
 
-    /// What stands in a file that can be read and is probably not meant.
+    /// Returns warnings about content that's valid but probably unintended.
     pub fn doubts(text: &str) -> Vec<Problem> {
         let documents = documents::<IgnoredAny>(text, "").unwrap_or_default();
         documents.iter().flat_map(|document| open_to_everyone(text, document.number, &document.tree)).collect()
     }
 
-    /// The file as YAML, which tools for YAML 1.1 read the same.
+    /// Serializes the file as YAML that YAML 1.1 tools read the same way.
     pub fn to_yaml(&self) -> String {
         write(self)
     }
 }
 
-/// The policies of a document with an `approvers` key that holds nothing. It counts as absent, so that everyone can
-/// approve, where somebody may have meant to name people.
+/// Warns about policies with an empty `approvers` key. The key counts as absent, so everyone can approve, although the
+/// author might have meant to name people.
 pub(crate) fn open_to_everyone(text: &str, document: usize, tree: &Tree) -> Vec<Problem> {
     let Some(Tree::List(policies)) = tree.get("policies") else { return Vec::new() };
     let empty = policies.iter().enumerate().filter(|(_, policy)| policy.get("approvers").is_some_and(Tree::is_nothing));

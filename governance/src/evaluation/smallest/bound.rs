@@ -1,22 +1,23 @@
-//! How many more picks are needed at least.
+//! Computes a lower bound on the number of approvers that the search still has to pick.
 
 use super::problem::{Kind, Problem};
 use super::state::State;
 
-/// A look at a state: who would serve what, and a lower bound.
+/// An analysis of a search state: which members can serve which needs, and the resulting lower bound.
 pub(super) struct Look {
-    /// How many open needs one of each group of peers would serve; 0 for those not available.
+    /// For each peer group, the number of open needs that one of its members would serve. 0 if the group is
+    /// unavailable.
     pub weight: Vec<usize>,
-    /// How many available members would serve each open need.
+    /// For each open need, the number of available members who can serve it.
     pub supply: Vec<usize>,
-    /// For each open need for teams, the teams through which it can be served.
+    /// For each open need for distinct teams, the teams that can still contribute.
     pub teams: Vec<Vec<bool>>,
-    /// At least so many more picks.
+    /// The minimum number of further picks.
     pub bound: usize,
 }
 
 impl Look {
-    /// Looks at a state. `None` if the available members cannot serve what is open.
+    /// Analyzes `state`. Returns `None` if the available members can't serve the open needs.
     pub fn at(problem: &Problem, state: &State) -> Option<Self> {
         let mut look = Self {
             weight: vec![0; problem.peers.len()],
@@ -24,7 +25,7 @@ impl Look {
             teams: state.open_teams(problem),
             bound: 0,
         };
-        // How many members serve how many needs, of all kinds and of those for one approval alone.
+        // Tally members by the number of needs they serve: over all needs, and over single-approval needs only.
         let (mut all, mut ones) = (Tally::default(), Tally::default());
         for (number, peers) in problem.peers.iter().enumerate() {
             let available = state.available(problem, number);
@@ -53,14 +54,15 @@ impl Look {
         Some(look)
     }
 
-    /// Whether one of a group would serve a need, available or not.
+    /// Whether a member of the peer group would serve the need, regardless of availability.
     pub fn serves(&self, problem: &Problem, state: &State, peers: usize, need: usize) -> bool {
         state.left[need] > 0
             && (problem.needs[need].kind != Kind::Teams
                 || problem.peers[peers].teams.iter().any(|team| self.teams[need][*team]))
     }
 
-    /// What needs that nobody serves two of ask for together, those with few servers first.
+    /// Returns a lower bound: the total demand of needs that share no candidate, chosen greedily with the scarcest
+    /// first.
     fn apart(&self, problem: &Problem, state: &State) -> usize {
         let mut open: Vec<usize> = state.open().collect();
         open.sort_by_key(|need| (self.supply[*need], usize::MAX - state.left[*need]));
@@ -77,7 +79,7 @@ impl Look {
     }
 }
 
-/// How many members serve how many needs.
+/// Member counts, indexed by the number of needs that a member serves.
 #[derive(Default)]
 struct Tally(Vec<usize>);
 
@@ -89,7 +91,7 @@ impl Tally {
         self.0[weight] += members;
     }
 
-    /// The fewest members who, serving as much as they can, serve so much.
+    /// Returns the minimum number of members whose weights add up to `demand`.
     fn fewest(&self, mut demand: usize) -> usize {
         let mut members = 0;
         for (weight, count) in self.0.iter().enumerate().skip(1).rev() {

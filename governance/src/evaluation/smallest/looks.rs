@@ -1,34 +1,31 @@
-//! How much searching is left.
+//! A work limit for approver searches.
 
 use std::cell::Cell;
 
-/// How many looks a search on its own may take.
+/// The number of steps for a search that doesn't share its budget.
 const ONE_SEARCH: usize = 4_000_000;
 
-/// A number of looks at a group of alike members, shared by all searches of one question. Where none
-/// is left they are cut short, so that no question takes longer than its number of looks.
+/// The remaining steps for all searches of one query. A step examines one group of interchangeable members. Searches
+/// stop early when no steps are left, which bounds the query's running time.
 #[derive(Debug)]
 pub struct Looks(Cell<usize>);
 
 impl Looks {
-    /// So many.
     pub const fn new(count: usize) -> Self {
         Self(Cell::new(count))
     }
 
-    /// Takes so many, or what is left.
+    /// Uses up `steps`, saturating at zero.
     pub fn take(&self, count: usize) {
         self.0.set(self.0.get().saturating_sub(count));
     }
 
-    /// Whether none is left.
     pub fn spent(&self) -> bool {
         self.0.get() == 0
     }
 }
 
 impl Default for Looks {
-    /// Those of a search on its own.
     fn default() -> Self {
         Self::new(ONE_SEARCH)
     }

@@ -1,20 +1,19 @@
-//! The fewest members whose approvals finish what is open, over all policies at once.
+//! Finds the smallest set of members whose approvals satisfy all remaining policies at once.
 //!
-//! Every policy asks for a number of approvals, for a number of teams that can be stood for (the
-//! rank of a transversal matroid), and for at least one approval out of certain sets: a required
-//! member, the members of a required team, the holders of a required role. An approval counts for
-//! every policy for which its giver is eligible, so policies are looked at together.
+//! A policy needs a number of approvals, a number of distinct teams (the rank of a transversal matroid), and at least
+//! one approval from certain sets: a required member, a required team or the holders of a required role. An approval
+//! counts for every policy for which the approver is eligible, so all policies are solved together.
 //!
 //! # Complexity
 //!
-//! With one policy and no required teams or roles a set of the size max(approvals, teams) is found
-//! directly: members × memberships steps. Required teams and roles make it the problem of the
-//! smallest hitting set, which is NP-hard in their number, and several policies that overlap make
-//! it a covering problem. There the search deepens from a lower bound, branching over the members
-//! who serve what fewest can serve, alike members taken together: at most
-//! (members who serve it) ^ (size of the answer) nodes, in practice a handful. After
-//! a fixed number of looks ([`Looks`]) at a group of alike members the best set found so far is given,
-//! with `proven` false: it does finish, and may not be the smallest.
+//! With one policy and no required teams or roles, a set of size max(approvals, teams) is found directly in members ×
+//! memberships steps. Required teams and roles turn this into the minimum hitting set problem, which is NP-hard in
+//! their number. Overlapping policies turn it into a covering problem.
+//!
+//! The hard cases use iterative deepening from a lower bound. The search branches on the need with the fewest
+//! candidates, and groups interchangeable members. It visits at most (candidates for that need) ^ (size of the answer)
+//! nodes, and in practice only a handful. When the [`SearchBudget`] runs out, it returns the best set so far with
+//! `proven` set to false. That set satisfies the policies, but might not be the smallest.
 
 mod bound;
 mod looks;
@@ -32,17 +31,18 @@ use crate::people::Roster;
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 
-/// Members whose approvals finish what is open.
+/// A set of members whose approvals would satisfy the remaining policies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Smallest {
     pub members: BTreeSet<MemberId>,
-    /// Whether no smaller set finishes it. False only where the search was cut short.
+    /// Whether the set is proven to be minimal. False only if the search ran out of budget.
     pub proven: bool,
 }
 
-/// The smallest set of members out of `candidates` whose approvals, added to `approved`, satisfy
-/// every one of `policies` on a request by `requester` (`None` where no request is meant); `None`
-/// where no set does. Who approved already is no candidate.
+/// Returns the smallest subset of `candidates` whose approvals, added to `approved`, satisfy all `policies`, or `None`
+/// if no subset does.
+///
+/// `requester` is `None` if the question isn't about a specific request. Members who already approved are skipped.
 pub fn smallest(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -53,8 +53,8 @@ pub fn smallest(
     smallest_within(policies, approved, candidates, requester, roster, &Looks::default())
 }
 
-/// The same with looks that are shared with other searches. Where none is left, a set is found all
-/// the same, and not proven to be the smallest.
+/// Like [`smallest`], with a budget that other searches share. An exhausted budget still yields a set, but without
+/// proof that it's the smallest.
 pub fn smallest_within(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -69,18 +69,19 @@ pub fn smallest_within(
     Some(Smallest { members: state.members(&problem).into_iter().collect(), proven })
 }
 
-/// Whether a set of few members finishes what is open.
+/// The result of a search for an approver set of limited size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Few {
-    /// These do.
+    /// These members satisfy the policies.
     Enough(BTreeSet<MemberId>),
-    /// No set of so few does.
+    /// No set within the size limit satisfies the policies.
     TooFew,
-    /// The search was cut short.
+    /// The search ran out of budget.
     Unknown,
 }
 
-/// Whether at most `most` of the `candidates` finish what is open, as for [`smallest_within`].
+/// Searches for at most `max_size` candidates who satisfy the policies. The other arguments are as for
+/// [`smallest_within`].
 pub fn few_enough(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -102,7 +103,7 @@ pub fn few_enough(
     }
 }
 
-/// The same for a problem that is taken apart further, as the state in which nothing is open.
+/// Solves a prepared problem with the default budget. Returns the final state, and whether it's proven to be minimal.
 pub(super) fn solve(problem: &Problem) -> Option<(State, bool)> {
     search::solve(problem, &Looks::default())
 }

@@ -1,4 +1,4 @@
-//! What is open, and who could serve it.
+//! The input of the approver search: unmet quorum requirements, and the candidates who can meet them.
 
 use super::super::matching::Matching;
 use crate::ids::{MemberId, OrgRoleId, TeamId};
@@ -7,65 +7,64 @@ use crate::policy::{Approval, Policy};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// What a need asks for.
+/// The type of a quorum requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::evaluation) enum Kind {
     /// A number of approvals.
     Count,
-    /// A number of teams that can be stood for.
+    /// A number of distinct teams, each represented by a different approver.
     Teams,
-    /// This member's approval.
+    /// One approval from the given member.
     User(MemberId),
-    /// One approval out of the team.
+    /// One approval from a member of the team.
     Team(TeamId),
     /// One approval by a holder of the role.
     Role(OrgRoleId),
 }
 
 impl Kind {
-    /// Whether one approval out of a set serves it.
+    /// Whether a single approval from a specific set of members meets the need.
     pub const fn is_one(self) -> bool {
         matches!(self, Self::User(_) | Self::Team(_) | Self::Role(_))
     }
 }
 
-/// One thing that a policy still asks for.
+/// A requirement of a policy that isn't met yet.
 #[derive(Debug)]
 pub(in crate::evaluation) struct Need {
     pub kind: Kind,
-    /// The policy's place in the list of policies.
+    /// The policy's index in the list of policies.
     pub policy: usize,
-    /// How much of it is missing at first.
+    /// The number of approvals or teams that are missing before the search starts.
     pub missing: usize,
-    /// The groups of peers that can serve it.
+    /// The indexes of the peer groups that can serve this need.
     pub servers: Vec<usize>,
-    /// For [`Kind::Teams`]: what the approvals so far stand for.
+    /// For [`NeedKind::Teams`], the assignment of existing approvers to teams.
     pub matching: Matching,
 }
 
-/// Candidates who are alike: they serve the same needs, through the same teams.
+/// Interchangeable candidates, who serve the same needs through the same teams.
 #[derive(Debug)]
 pub(in crate::evaluation) struct Peers {
     pub members: Vec<MemberId>,
-    /// The needs that they can serve, in order.
+    /// The indexes of the needs that the group can serve, in ascending order.
     pub serves: Vec<usize>,
-    /// Their teams, by number, where teams matter; else none.
+    /// The indexes of the group's teams. Empty if no policy needs distinct teams.
     pub teams: Rc<[usize]>,
 }
 
-/// All of it.
+/// The unmet needs of all policies, and the candidates for them.
 #[derive(Debug)]
 pub(in crate::evaluation) struct Problem {
     pub needs: Vec<Need>,
-    /// Those who serve little come first: they are taken first where anyone will do.
+    /// Sorted by the number of needs served, so the least versatile members are picked first when anyone would do.
     pub peers: Vec<Peers>,
-    /// How many teams there are.
     pub teams: usize,
 }
 
 impl Problem {
-    /// What `policies` still ask for after `approved`, and who of `candidates` could serve it. Who gave an approval
-    /// gives no other.
+    /// Collects the needs of `policies` that `approved` leaves unmet, and groups the `candidates` who can serve them. A
+    /// member who already gave an approval can't give another.
     pub fn new(
         policies: &[&Policy],
         approved: &BTreeSet<Approval>,
@@ -76,7 +75,7 @@ impl Problem {
         let requester = requester.into();
         let mut teams = Numbers::default();
         let mut needs = Vec::new();
-        // Whose approvals count for each policy already.
+        // For each policy, the members whose approvals already count.
         let mut given = Vec::new();
         for (number, policy) in policies.iter().enumerate() {
             let counts = |approval: &&Approval| approval.eligibility(policy, requester, roster).holds();
@@ -114,7 +113,7 @@ impl Problem {
     }
 }
 
-/// Adds what a policy still asks for when these approvals count.
+/// Appends the needs of `policy` that the approvals of `counted` leave unmet.
 fn open_needs(policy: &Policy, number: usize, counted: &[&Member], teams: &mut Numbers, needs: &mut Vec<Need>) {
     let quorum = &policy.template.quorum;
     let mut add = |kind, missing, matching| {
@@ -144,9 +143,9 @@ fn open_needs(policy: &Policy, number: usize, counted: &[&Member], teams: &mut N
     add(Kind::Count, (quorum.min_approvals as usize).saturating_sub(counted.len()), Matching::default());
 }
 
-/// The needs that a member's approval could serve; `counts` says for which policies it would count.
+/// Returns the needs that the member's approval could serve. `counts` checks eligibility for a policy index.
 fn served(member: &Member, needs: &[Need], counts: impl Fn(usize) -> bool) -> Vec<usize> {
-    // Needs stand in the order of their policies, so that each policy is asked once.
+    // Needs are ordered by policy, so eligibility is checked once per policy.
     let mut asked: Option<(usize, bool)> = None;
     let mut serves = Vec::new();
     for (number, need) in needs.iter().enumerate() {
@@ -169,7 +168,7 @@ fn served(member: &Member, needs: &[Need], counts: impl Fn(usize) -> bool) -> Ve
     serves
 }
 
-/// Numbers for teams, from 0, as they are met.
+/// Assigns consecutive indexes to teams, in the order in which they're first seen.
 #[derive(Default)]
 struct Numbers(BTreeMap<TeamId, usize>);
 

@@ -1,4 +1,4 @@
-//! The search itself: a quick good answer first, then proof or better by iterative deepening.
+//! The approver search: finds a greedy solution, then improves it or proves it minimal by iterative deepening.
 
 use super::bound::Look;
 use super::looks::Looks;
@@ -6,10 +6,10 @@ use super::problem::{Kind, Problem};
 use super::state::State;
 use std::collections::BTreeMap;
 
-/// Up to so many choices are compared with each other.
+/// The maximum number of choices that are compared pairwise to prune dominated ones.
 const COMPARED: usize = 128;
 
-/// A smallest set of picks, and whether it is proven to be one; `None` if there is none.
+/// Returns the smallest solution found, and whether it's proven to be minimal. Returns `None` if there's no solution.
 pub(super) fn solve(problem: &Problem, looks: &Looks) -> Option<(State, bool)> {
     let start = State::start(problem);
     let bound = Look::at(problem, &start)?.bound;
@@ -26,8 +26,7 @@ pub(super) fn solve(problem: &Problem, looks: &Looks) -> Option<(State, bool)> {
     Some((best, true))
 }
 
-/// At most `most` picks that leave nothing open. Says sooner that there are none than [`solve`], which
-/// looks for the fewest.
+/// Searches for a solution with at most `max_size` picks. Rules one out faster than [`solve`], which minimizes.
 pub(super) fn at_most(problem: &Problem, most: usize, looks: &Looks) -> Found {
     let start = State::start(problem);
     let Some(look) = Look::at(problem, &start).filter(|look| look.bound <= most) else { return Found::None };
@@ -40,7 +39,7 @@ pub(super) fn at_most(problem: &Problem, most: usize, looks: &Looks) -> Found {
     }
 }
 
-/// Picks whoever serves most until nothing is open.
+/// Repeatedly picks the member who serves the most needs, until all are met.
 fn greedy(problem: &Problem) -> Option<State> {
     let mut state = State::start(problem);
     while !state.done() {
@@ -55,7 +54,6 @@ fn greedy(problem: &Problem) -> Option<State> {
     Some(state)
 }
 
-/// Drops the picks that the others make needless.
 fn without_spare(problem: &Problem, mut state: State, bound: usize) -> State {
     let mut i = 0;
     while i < state.picks.len() && state.picks.len() > bound {
@@ -70,16 +68,15 @@ fn without_spare(problem: &Problem, mut state: State, bound: usize) -> State {
     state
 }
 
-/// Whether all that is open are approvals and teams of one policy.
+/// Whether the only open needs are the approval count and the distinct teams of a single policy.
 fn one_policy_to_fill(problem: &Problem, state: &State) -> bool {
     let mut open = state.open().map(|need| &problem.needs[need]);
     let Some(first) = open.next() else { return true };
     !first.kind.is_one() && open.all(|need| !need.kind.is_one() && need.policy == first.policy)
 }
 
-/// Fills one policy's open approvals and teams with at most `size` picks in all. Never backtracks:
-/// teams are the rank of a matroid, so each member who adds one is as good as any other, and
-/// counts as an approval as well.
+/// Meets one policy's approval count and distinct teams with at most `size` picks in total. Needs no backtracking: the
+/// team count is the rank of a matroid, so any member who adds a team is as good as another, and also adds an approval.
 fn fill(problem: &Problem, mut state: State, size: usize) -> Option<State> {
     let mut open: Vec<usize> = state.open().collect();
     open.sort_by_key(|need| problem.needs[*need].kind != Kind::Teams);
@@ -102,13 +99,13 @@ pub(super) enum Found {
     CutShort,
 }
 
-/// A state with the choices that lead on from it.
+/// A search state and its untried branches.
 struct Node {
     state: State,
     choices: Vec<Choice>,
 }
 
-/// One of these alike peers; or, when that has failed, none of those who are no better.
+/// A branch that picks a member of one peer group. If it fails, the groups that it dominates are excluded too.
 struct Choice {
     peers: usize,
     no_better: Vec<usize>,
@@ -120,7 +117,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// A set of at most `size` picks.
+    /// Searches depth-first for a solution with at most `size` picks.
     fn within(&mut self, size: usize) -> Found {
         let mut path: Vec<Node> = Vec::new();
         let mut next = Some(State::start(self.problem));
@@ -147,8 +144,8 @@ impl Search<'_> {
             let mut state = node.state.clone();
             state.pick(self.problem, choice.peers);
             next = Some(state);
-            // What follows this choice may do without those who are no better than it: a set with
-            // one of them would be as good with the choice in their place, and that has been tried.
+            // Later branches can skip the groups that this choice dominates. A solution with one of them would work
+            // equally well with this choice instead, and this branch covers that.
             for peers in choice.no_better {
                 node.state.barred[peers] = true;
             }
@@ -164,8 +161,8 @@ impl Search<'_> {
         hopeful(self.problem, state, size)
     }
 
-    /// Who could serve the need that fewest can serve, the best last. Peers who serve the same of
-    /// what is open are one choice, and who serves less than another is none.
+    /// Returns the branches for the need with the fewest candidates, with the best one last. Groups that serve the same
+    /// open needs form one branch, and dominated groups form none.
     fn choices(&mut self, state: &State, look: &Look) -> Vec<Choice> {
         let problem = self.problem;
         let order = |kind: Kind| match kind {
@@ -202,12 +199,13 @@ impl Search<'_> {
     }
 }
 
-/// A look at the state if its lower bound leaves hope for a set of at most `size`.
+/// Returns the state's estimate if its lower bound still allows a solution with at most `size` picks.
 fn hopeful(problem: &Problem, state: &State, size: usize) -> Option<Look> {
     Look::at(problem, state).filter(|look| state.picks.len() + look.bound <= size)
 }
 
-/// All that one of these peers serves of what is open, in order: the needs, and for teams the teams.
+/// Returns sorted keys for everything that a member of the group would cover: open needs, and each team that can
+/// contribute to a need for distinct teams.
 fn serves(problem: &Problem, state: &State, look: &Look, peers: usize) -> Vec<usize> {
     let needs = problem.needs.len();
     let open = problem.peers[peers].serves.iter().filter(|need| look.serves(problem, state, peers, **need));

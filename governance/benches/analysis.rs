@@ -1,9 +1,9 @@
-//! Comparing versions and looking for findings in an organization of 2,000 members, 100 environments
-//! and 50 policies, as ratios against one evaluation with everyone approving:
-//! `cargo bench -p governance --bench analysis`.
+//! Benchmarks policy comparison and findings in an organization with 2,000 members, 100 environments and 50 policies.
+//! Times are reported as ratios to one evaluation in which everyone approves: `cargo bench -p governance --bench
+//! analysis`.
 //!
-//! The hard ones ask for many teams and roles at once, so that only searches tell them apart. The last ones are the same as
-//! the first in an organization with 200 own actions, some of which each policy names: they should take about as long.
+//! The hard policies require many teams and roles at once, so comparing them needs a search. The last benchmarks repeat
+//! the first ones with 200 custom actions, half of which each policy names. They should take about as long.
 
 mod organization;
 
@@ -24,7 +24,7 @@ const CLUSTERS: u64 = 10;
 const POLICIES: u64 = 50;
 const ACTIONS: u64 = 200;
 
-/// A staging and a production environment for each project, half of them hosted.
+/// Builds a directory with a staging and a production environment per project. Clusters host half of them.
 fn directory() -> Directory {
     let project = |number| Project {
         id: ProjectId(id(5, number)),
@@ -57,7 +57,7 @@ fn quorum(approvals: u32, distinct: u32, teams: &[u64], roles: &[u64]) -> Quorum
     }
 }
 
-/// What an organization might have: some by night or at the weekend, some by a few teams.
+/// Builds a typical policy. Some apply only at night or on weekends, and some limit approvers to a few teams.
 fn usual(number: u64) -> Policy {
     let seed = scatter(number);
     let quorum = quorum((seed % 4) as u32, (seed % 3) as u32, &[seed % 5], &[1 + seed % 3]);
@@ -76,7 +76,7 @@ fn usual(number: u64) -> Policy {
     policy
 }
 
-/// Policies whose relation only searches tell.
+/// Builds a policy that can only be compared with another by searching.
 fn hard(number: u64) -> Policy {
     let teams: Vec<u64> = (0..40).map(|each| scatter(number * 100 + each) % TEAMS).collect();
     let roles: Vec<u64> = (1..ROLES).collect();
@@ -95,7 +95,7 @@ fn organization(policy: fn(u64) -> Policy) -> Facts {
     Facts { roster: roster(), directory: directory(), policies, ..Facts::default() }
 }
 
-/// Own actions of all kinds.
+/// Builds custom actions with a mix of target kinds.
 fn actions() -> Actions {
     let targets: [&[&str]; 4] = [&["environment"], &["cluster"], &["environment", "cluster"], &["organization"]];
     let action = |number: u64| {
@@ -106,7 +106,7 @@ fn actions() -> Actions {
     Actions::new((0..ACTIONS).map(action))
 }
 
-/// The same organization with own actions. Each policy names half of them, or leaves half of them out.
+/// Adds custom actions to the organization. Each policy either lists or excludes half of them.
 fn with_own_actions(facts: &Facts) -> Facts {
     let actions = actions();
     let mut facts = facts.clone();

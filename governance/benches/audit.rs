@@ -1,12 +1,10 @@
-//! Verifying an export of 1,000,000 events, as a ratio against reading the same bytes and hashing
-//! them once with SHA-256: `cargo bench -p governance --bench audit`.
+//! Benchmarks verifying an export of 1,000,000 events, as a ratio to reading the same file and hashing it once with
+//! SHA-256: `cargo bench -p governance --bench audit`.
 //!
-//! Ratios of times measured in the same run mean the same on every machine; the times themselves do
-//! not. What is measured is the fastest of several runs. The export is a file, read in lines. The
-//! events are written as `countersign audit verify` can read them, too, to the path in
-//! `AUDIT_EXPORT` if that is set.
+//! Ratios within one run are comparable across machines, but absolute times aren't. Each time is the fastest of several
+//! runs. Set `AUDIT_EXPORT` to a path to keep the export for `countersign audit verify`.
 
-#[allow(dead_code, reason = "of the organization, only how time is measured is needed here")]
+#[allow(dead_code, reason = "this benchmark only needs the timing helper")]
 mod organization;
 
 use governance::audit::{
@@ -25,7 +23,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 const EVENTS: u64 = 1_000_000;
-/// A checkpoint after so many.
+/// The number of events between checkpoints.
 const SIGNED: u64 = 10_000;
 const ORGANIZATION: OrganizationId = OrganizationId(Uuid::from_u128(1));
 
@@ -54,7 +52,7 @@ fn entry(sequence: u64) -> SealedEntry {
     }
 }
 
-/// Writes the export twice: the head is only known after the events, but stands before them.
+/// Writes the export. Hashes the events twice, because the header comes first but contains the final hash.
 fn write(path: &Path) -> std::io::Result<()> {
     let key = SigningKey::from_bytes(&[7; 32]);
     let last = (1..=EVENTS).fold(Hash::GENESIS, |last, sequence| link(last, entry(sequence).digest()));

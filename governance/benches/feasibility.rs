@@ -1,8 +1,9 @@
-//! Feasibility and the smallest finishing set in an organization of 2,000 members and 200 teams, as
-//! ratios against one evaluation with everyone approving: `cargo bench -p governance --bench feasibility`.
+//! Benchmarks quorum feasibility and the search for the smallest set of approvers, in an organization with 2,000
+//! members and 200 teams. Times are reported as ratios to one evaluation in which everyone approves: `cargo bench -p
+//! governance --bench feasibility`.
 //!
-//! Ratios of times measured in the same run mean the same on every machine; the times themselves do
-//! not. What is measured is the fastest of several runs.
+//! Ratios within one run are comparable across machines, but absolute times aren't. Each time is the fastest of several
+//! runs.
 
 mod organization;
 

@@ -1,29 +1,28 @@
-//! Who acts.
+//! The actor behind an operation: a member or Countersign itself.
 
 use crate::ids::{MemberId, TokenId};
 use serde::{Deserialize, Serialize};
 
-/// Who did it.
+/// The member or system that performed an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum Actor {
-    /// A member, in person or through a token of theirs.
+    /// A member, acting directly or through one of their API tokens.
     Member {
         id: MemberId,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         token: Option<TokenId>,
     },
-    /// Countersign itself: a deadline that passed, an action that it executes.
+    /// Countersign itself, such as when a deadline passes or it runs an action.
     System,
 }
 
 impl Actor {
-    /// A member in person.
+    /// Creates the actor for a member who acts without a token.
     pub const fn member(id: MemberId) -> Self {
         Self::Member { id, token: None }
     }
 
-    /// The member behind it, if any.
     pub const fn member_id(&self) -> Option<MemberId> {
         match self {
             Self::Member { id, .. } => Some(*id),
@@ -31,7 +30,6 @@ impl Actor {
         }
     }
 
-    /// The token that was used, if any.
     pub const fn token_id(&self) -> Option<TokenId> {
         match self {
             Self::Member { token, .. } => *token,

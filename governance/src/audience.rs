@@ -1,9 +1,8 @@
-//! Who must hear of what happens to a request.
+//! Decides which members to notify about a request's events.
 //!
-//! A member has at most one notification of each [`NotificationKind`] for a request; what is new
-//! makes it unread again. Nobody is told of what they did themselves, in person or through a token, and only active
-//! members are told anything. That a request waits is told to those who can still finish it, and to nobody
-//! else: who reviewed, or whose approval would change nothing, is left alone.
+//! A member has at most one notification of each [`NotificationKind`] per request, and a new event marks it unread
+//! again. Only active members are notified, and never about their own actions, even those made through a token. A
+//! pending request notifies only the members whose approval can still help complete it.
 
 mod why;
 
@@ -18,7 +17,7 @@ use crate::request::{Outcome, Request, StateName};
 use chrono::TimeDelta;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Whether a happening asks everyone for whom the request waits once more, told before or not.
+/// Whether an event notifies all pending approvers again, including those who were already notified.
 const fn asks_again(happening: &Happening) -> bool {
     match happening {
         Happening::RequestReopened { .. } | Happening::RequestNudged { .. } | Happening::RequestReminded { .. } => true,
@@ -27,38 +26,39 @@ const fn asks_again(happening: &Happening) -> bool {
     }
 }
 
-/// Who hears of an outcome.
+/// The notifications to send for an outcome.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Audience {
-    /// At most one of each kind, but for escalations: each tells another team.
+    /// At most one notification per kind, except for escalations, which have one per team.
     pub news: Vec<News>,
-    /// Whom the request waits for from now on; `None` where the outcome changes nothing about that.
+    /// The members that the request now waits for. `None` if the outcome doesn't change them.
     pub waiting: Option<Waiting>,
 }
 
-/// What some members are told.
+/// A notification and its recipients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct News {
     pub kind: NotificationKind,
-    /// The event that it tells of, by its place in the outcome.
+    /// The index of the triggering event in the outcome.
     pub event: usize,
     pub to: BTreeSet<MemberId>,
 }
 
-/// Whom a request waits for. Everyone else's notification that it waits becomes handled.
+/// The members that a request waits for. The "waiting" notifications of all other members are marked as handled.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Waiting {
+    /// The members whose approval the request waits for.
     pub on: BTreeSet<MemberId>,
-    /// The event that brought it about, by its place in the outcome.
+    /// The index of the triggering event in the outcome.
     pub event: usize,
-    /// Those who were told already are told again.
+    /// Whether to notify members who were already notified.
     pub again: bool,
 }
 
-/// Who hears of an outcome for a request that was `before` (`None` for a new one).
+/// Computes the notifications for an outcome. `before` is the request's previous state, or `None` for a new request.
 ///
-/// `acting` are the members whose act it is, and `talked` those who commented on the request or
-/// reviewed it earlier. The cost is that of [`Request::finishers`].
+/// `acting` holds the members who caused the outcome. `participants` holds those who commented on or reviewed the
+/// request earlier. Costs as much as [`Request::finishers`].
 pub fn audience(
     before: Option<&Request>,
     outcome: &Outcome,
@@ -87,7 +87,7 @@ pub fn audience(
         if let Happening::RequestEscalated { team, .. } = &happened.happening {
             let reminded =
                 |id: &MemberId| waiting.as_ref().is_some_and(|waiting| waiting.again && waiting.on.contains(id));
-            // Who is reminded at once is told enough.
+            // Skip members who get a reminder from the same outcome.
             let to = after.escalated_to(team.id, roster).into_iter().filter(hears).filter(|id| !reminded(id)).collect();
             escalated.push(News { kind, event, to });
             continue;
@@ -96,20 +96,20 @@ pub fn audience(
         if kind == NotificationKind::Commented {
             to.extend(talked.iter().copied().filter(hears));
         }
-        // Of what follows at once, the last tells it all.
+        // If several events have the same kind, the last one wins.
         news.insert(kind, News { kind, event, to });
     }
     Audience { news: news.into_values().chain(escalated).filter(|news| !news.to.is_empty()).collect(), waiting }
 }
 
-/// How long before its deadline a pending request is said to expire soon: a quarter of the time
-/// that an organization gives its requests, and at most a day.
+/// Returns how long before its deadline a pending request counts as expiring soon: a quarter of the organization's
+/// request TTL, and at most a day.
 pub fn soon(request_ttl: TimeDelta) -> TimeDelta {
     (request_ttl / 4).min(TimeDelta::days(1))
 }
 
-/// Who is told that a request expires soon: its requester, and those who can still finish it.
-/// `None` where it does not.
+/// Returns the members to warn that a request expires soon: the requester and the members it waits for. Returns `None`
+/// if the request isn't about to expire.
 pub fn expiring(request: &Request, settings: &Settings, roster: &Roster, now: Timestamp) -> Option<BTreeSet<MemberId>> {
     if request.state_at(now) != StateName::Pending {
         return None;
@@ -121,7 +121,7 @@ pub fn expiring(request: &Request, settings: &Settings, roster: &Roster, now: Ti
     })
 }
 
-/// The events that tell of a change of membership or of a delegation: after them a request may wait for others.
+/// The events that change membership or delegations, and so can change which members a request waits for.
 pub const CHANGES_MEMBERSHIP: [EventKind; 13] = [
     EventKind::MemberJoined,
     EventKind::MemberChanged,

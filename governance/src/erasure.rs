@@ -1,10 +1,9 @@
-//! Erasing the personal data of someone who left: what they are called from then on, and which words of the audit log
-//! are theirs.
+//! Erases a former member's personal data from audit events, replacing it with an alias.
 //!
-//! Countersign wrote their name and address into events, and those are replaced. What people wrote themselves stays as it
-//! is, unless the person's own reasons and comments are to go, too.
+//! Names and email addresses that Countersign wrote into events are replaced. Text that people wrote is kept, unless
+//! the erasure includes the person's own reasons and comments.
 //!
-//! The words here must match those in stored events, so they stay in the code.
+//! The strings in this module must match those in stored events, so they stay hard-coded.
 
 use crate::ids::MemberId;
 use crate::letters::unaccented;
@@ -15,79 +14,78 @@ use serde_json::Value;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// What stands in place of a text that they wrote.
+/// The replacement for text that the erased person wrote.
 pub const ERASED_TEXT: &str = "Erased";
 
-/// Where the addresses of erased people are. No such domain can exist (RFC 2606), so nothing is ever sent there.
+/// The email domain of erased people. It can't exist (RFC 2606), so no email is ever delivered to it.
 const DOMAIN: &str = "@erased.invalid";
 
-/// Whether an address is that of an erased person.
+/// Whether an email address belongs to an erased person.
 pub fn is_erased(email: &str) -> bool {
     email.ends_with(DOMAIN)
 }
 
-/// What the subject of an event about a member begins with.
 const MEMBER: &str = "member ";
 
-/// What the subjects begin with that end with the name or address of a member.
+/// Prefixes of event subjects in which the rest is a member's name or email address.
 const ABOUT_SOMEONE: [&str; 3] = [MEMBER, "invitation for ", "break-glass session of "];
 
-/// What the subjects begin with that name people among other words.
+/// Prefixes of event subjects that can contain names among other words.
 const NAMING: [&str; 2] = ["token ", "delegation from "];
 
-/// What the subjects of settings begin with. No change of them names people, so none can be hidden by giving a member its
-/// words for a name and erasing them.
+/// Prefixes of settings events, whose details never name people and are never erased. Otherwise someone could hide a
+/// settings change by naming a member after its text and erasing that member.
 const SETTINGS: [&str; 3] = ["organization ", "org role ", "single sign-on"];
 
-/// The fields in which Countersign itself names people in a sentence.
+/// Detail fields with sentences that Countersign generated, which can name people.
 const TOLD: [&str; 3] = ["change", "filter", "message"];
 
-/// The fields that hold what somebody wrote.
+/// Detail fields with text that a user wrote.
 const WRITTEN: [&str; 9] =
     ["account", "because", "comment", "detail", "followUps", "justification", "note", "reason", "what"];
 
-/// What a change begins with in which someone set their name at a code host: "set their name at GitHub to octocat".
+/// The prefix of a code host username change: "set their name at GitHub to octocat".
 const ACCOUNT_SET: &str = "set their name at ";
 
-/// What a change begins with in which someone got another email address: "… from bo@example.com to robert@example.com".
+/// The prefix of an email address change: "… from bo@example.com to robert@example.com".
 const ADDRESS_CHANGED: &str = "changed the email address from ";
 
-/// What Countersign says of the holder of a break-glass session that it ended.
+/// The phrases that follow the holder's name when Countersign ends a break-glass session.
 const ENDED: [&str; 2] = [" was deactivated", " lost the permission "];
 
-/// The field that says who started a job.
+/// The detail field that identifies who started a CI job.
 const STARTED_BY: &str = "triggeredBy";
 
-/// Someone whose personal data is erased.
+/// A person whose personal data is being erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     pub member: MemberId,
-    /// Which erased person of the organization they are, from 1.
+    /// The 1-based number in the person's alias, unique within the organization.
     pub number: u64,
-    /// Their name, and those that they had before.
+    /// The person's current and former names.
     pub names: Vec<String>,
-    /// Their email address, and those that they had before, in lower case.
+    /// The person's current and former email addresses, in lowercase.
     pub emails: Vec<String>,
-    /// The names that they have at code hosts, and those that they had before: `github:octocat`.
+    /// The person's current and former code host usernames, such as `github:octocat`.
     pub accounts: BTreeSet<String>,
-    /// The names of other members, which can contain theirs.
+    /// Other members' names, which must be preserved even if they contain this person's name.
     pub others: Vec<String>,
-    /// Whether the reasons and comments that they wrote are erased, too.
+    /// Whether to also erase the reasons and comments that the person wrote.
     pub texts: bool,
 }
 
 impl Person {
-    /// What they are called from now on: "Erased person 17".
+    /// Returns the replacement name, such as "Erased person 17".
     pub fn alias(&self) -> String {
         format!("Erased person {}", self.number)
     }
 
-    /// What replaces their address.
+    /// Returns the replacement email address.
     pub fn address(&self) -> String {
         format!("erased-{}{DOMAIN}", self.number)
     }
 
-    /// Learns a name that they had before from a change of a member. The newest change comes first.
+    /// Collects a former name from the description of a member change. Pass changes newest first.
     pub fn learn(&mut self, change: &str) {
         let Some(renamed) = change.strip_prefix("renamed ") else { return };
         let before = self.names.iter().find_map(|name| {
@@ -97,8 +95,8 @@ impl Person {
         self.names.extend(before.filter(|before| !self.names.contains(before)));
     }
 
-    /// Learns what else they were known by from a change that they made themselves: names at code hosts, and email addresses.
-    /// The newest change comes first.
+    /// Collects code host usernames and former email addresses from a change that the person made. Pass changes newest
+    /// first.
     pub fn learn_own(&mut self, change: &str) {
         let set = |part| {
             let (host, name) = account_in(part)?;
@@ -108,14 +106,14 @@ impl Person {
         self.learn_address(change);
     }
 
-    /// Learns an email address that they had before. The newest change comes first.
+    /// Collects a former email address from the description of a change. Pass changes newest first.
     pub fn learn_address(&mut self, change: &str) {
         let addresses = change.strip_prefix(ADDRESS_CHANGED).and_then(|addresses| addresses.split_once(" to "));
         let before = addresses.filter(|(_, after)| self.emails.iter().any(|email| email == after));
         self.emails.extend(before.map(|(before, _)| before.to_owned()));
     }
 
-    /// Whether a job that gives these names for who started it means them.
+    /// Whether the comma-separated names that a CI job gives for its starter refer to this person.
     pub fn started(&self, names: &str) -> bool {
         let means_them = |text: &str| {
             let name = starter_name(text);
@@ -128,14 +126,15 @@ impl Person {
         names.split(',').any(means_them) || self.line(names) != names
     }
 
-    /// The words of an event without their personal data; `None` where there is none. `by` is who did it.
+    /// Returns an event's subject and detail with the person's data replaced, or `None` if nothing changes. `by` is the
+    /// event's actor.
     pub fn erase(&self, subject: &str, detail: &Value, by: Option<MemberId>) -> Option<(String, Value)> {
-        // A pipeline asks for who started it.
+        // A pipeline acts on behalf of the member who started it.
         let started_by = detail.get(STARTED_BY).and_then(id_in);
         let own = started_by.or(by) == Some(self.member);
         let mut erased = (self.subject(subject), self.value("", detail, own));
         let is_about_them = subject.strip_prefix(MEMBER).is_some_and(|whom| self.is_called(whom));
-        // It names them, or a passkey or an authenticator app of theirs.
+        // The `name` field holds the name of the person, or of their passkey or authenticator app.
         if let Some(name) = erased.1.get_mut("name").filter(|_| is_about_them) {
             *name = self.alias().into();
         }
@@ -145,7 +144,7 @@ impl Person {
         (erased.0 != subject || erased.1 != *detail).then_some(erased)
     }
 
-    /// A text in which people are only named, such as the name of a token, without their name and address.
+    /// Replaces the person's names and email addresses in a short text, such as a token's name.
     pub fn line(&self, text: &str) -> String {
         self.replace_names(text, strip_name)
     }
@@ -154,7 +153,7 @@ impl Person {
         let theirs = self.names.iter().chain(&self.emails).map(|name| (name, true));
         let mut known: Vec<(&String, bool)> = theirs.chain(self.others.iter().map(|name| (name, false))).collect();
         known.retain(|(name, _)| !name.is_empty());
-        // Ana Ruiz is somebody else than Ana.
+        // Try longer names first, so that "Ana" doesn't match inside "Ana Ruiz".
         known.sort_by_key(|(name, _)| Reverse(name.len()));
         let (mut out, mut rest) = (String::new(), text);
         while !rest.is_empty() {
@@ -175,7 +174,7 @@ impl Person {
         out
     }
 
-    /// Why a break-glass session of theirs ended. What Countersign wrote names them: "Bo was deactivated".
+    /// Replaces the person's name in a generated reason for ending a break-glass session, such as "Bo was deactivated".
     pub fn end(&self, because: &str) -> String {
         let ended = |name: &String| {
             because.strip_prefix(name.as_str()).filter(|why| ENDED.iter().any(|ended| why.starts_with(ended)))
@@ -184,7 +183,7 @@ impl Person {
         why.map_or_else(|| because.to_owned(), |why| format!("{}{why}", self.alias()))
     }
 
-    /// Whether this is their name or their address, or was.
+    /// Whether a text is one of the person's current or former names or email addresses.
     fn is_called(&self, whom: &str) -> bool {
         self.names.iter().chain(&self.emails).any(|name| name == whom)
     }
@@ -198,9 +197,10 @@ impl Person {
         about.map_or_else(|| subject.to_owned(), |start| format!("{start}{}", self.alias()))
     }
 
-    /// What Countersign wrote about a change. In one of their own, their names at code hosts can stand, too.
+    /// Redacts a sentence that Countersign generated. In the person's own events, also replaces their code host
+    /// usernames.
     fn told(&self, text: &str, own: bool) -> String {
-        // In a sentence, a name of one word, such as Max, can also be an ordinary word. So its capitals must match.
+        // A one-word name such as Max can also be an ordinary word, so match it case-sensitively.
         let text = self.replace_names(text, |text, name| {
             if name.contains([' ', '@']) { strip_name(text, name) } else { text.strip_prefix(name) }
         });
@@ -214,7 +214,7 @@ impl Person {
         text.split("; ").map(part).collect::<Vec<_>>().join("; ")
     }
 
-    /// The value of a field; `own` where the event is theirs.
+    /// Recursively redacts the value of a detail field. `is_own_event` is true if the person caused the event.
     fn value(&self, field: &str, value: &Value, own: bool) -> Value {
         match value {
             Value::String(text) if WRITTEN.contains(&field) => {
@@ -230,7 +230,7 @@ impl Person {
             Value::Array(items) => items.iter().map(|item| self.value(field, item, own)).collect(),
             Value::Object(members) => {
                 let id = id_in(value);
-                // A job can name them though no one knew then whom it meant.
+                // A job can name the person even if the name wasn't linked to a member at the time.
                 let started =
                     |value: &Value| field == STARTED_BY && value.as_str().is_some_and(|name| self.started(name));
                 let named = |name: &str, value: &Value| {
@@ -247,7 +247,7 @@ impl Person {
     }
 }
 
-/// Returns the rest of a text that starts with a name, in any capitals and however its accents were typed.
+/// Returns the rest of `text` if it starts with `name`, ignoring case and the Unicode form of accents.
 fn strip_name<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     if text.starts_with(char::is_whitespace) {
         return None;
@@ -257,17 +257,17 @@ fn strip_name<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     if unaccented(&key(&text[..text.ceil_char_boundary(1)])).chars().next() != first {
         return None;
     }
-    // A letter has at most a few accents.
+    // Bound the search: a letter has at most a few combining accents.
     let ends = text.char_indices().map(|(start, letter)| start + letter.len_utf8()).take(3 * name.chars().count());
     ends.into_iter().find(|end| key(&text[..*end]) == name).map(|end| &text[end..])
 }
 
-/// The id that a reference to a member, or to anything else, has.
+/// Returns the `id` of a JSON reference as a member id. The reference can also be to something else.
 fn id_in(reference: &Value) -> Option<MemberId> {
     reference.get("id").and_then(Value::as_str).and_then(|id| id.parse().ok())
 }
 
-/// The code host and the name that someone set there in a change.
+/// Parses the code host and the username from a username change.
 fn account_in(change: &str) -> Option<(&str, &str)> {
     change.strip_prefix(ACCOUNT_SET)?.split_once(" to ")
 }

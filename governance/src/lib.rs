@@ -1,53 +1,52 @@
-//! What Countersign decides, and nothing else.
+//! Countersign's domain logic: policies, quorums, requests, break-glass sessions and the audit chain.
 //!
-//! Everything here is pure: no clock, no randomness, no I/O. Facts come in as values
-//! ([`Facts`]), a decision comes out as an [`Outcome`] (the new state together with the events
-//! that tell of it) or as a [`Refusal`] (a reason for a no). The same code runs in the server,
-//! in the browser and in the command line tool. What is sent by email, chat and webhook is decided in the crate `messages`.
+//! The crate is pure: no clock, no randomness, no I/O. State is passed in as [`Facts`]. A decision returns an
+//! [`Outcome`] (the new state and its events) or a [`Refusal`]. The same code runs in the server, the browser and the
+//! CLI. The `messages` crate builds email, chat and webhook messages.
 //!
-//! # Map
+//! # Modules
 //!
-//! | module | what it decides |
+//! | module | purpose |
 //! |---|---|
-//! | [`action`], [`resources`], [`people`] | what can be asked for, where, and by whom |
-//! | [`policy`] | templates, conditions, approvers, quorums, bindings, and which of them match |
-//! | [`evaluation`] | whether a quorum holds, why, and what is missing |
-//! | [`changes`], [`impact`] | what comes of changes of policies and of members, and what they would make impossible |
-//! | [`gate`] | what happens to a request when it is opened |
-//! | [`analysis`] | what policies do over every request of a year: findings, weaker or stronger |
-//! | [`break_glass`] | sessions that bypass the gate, within limits, and the review that each owes |
-//! | [`request`] | the request's life: review, supersede, nudge, cancel, expire, claim, result |
-//! | [`factor`] | whether an approval or a session is confirmed with a passkey or a code |
-//! | [`simulation`], [`replay`] | what would come of a request; what a policy would have done to past ones
-//! | [`insights`] | how long requests waited for a decision, counted day by day |
-//! | [`pipelines`] | which jobs a service account trusts, and who started them |
-//! | [`execution`] | which webhook carries a request out, and how far it has come |
-//! | [`event`], [`audience`] | what is told of it, as data and as sentences; who hears of it |
-//! | [`names`], [`letters`] | when two spellings are one name; capitals and accents |
-//! | [`labels`] | labels of environments and clusters, as they are typed, stored and compared |
-//! | [`time`], [`zone`] | local days, lengths of time in words, and time zones |
-//! | [`audit`] | the hash chain over events: what proves that a log is whole |
-//! | [`erasure`] | which words of events are someone's personal data, and what replaces them |
-//! | [`markdown`] | what people write, as words without marks |
-//! | [`machine_text`] | what pipelines and executors write, as it is stored |
-//! | [`visible`], [`terminal`] | which characters deceive; colours and progress of programs |
-//! | [`difference`] | what changes from one text to another, and which of it is secret |
-//! | [`refusal`] | every reason for a no, in words |
-//! | [`single_sign_on`], [`scim`] | who can join with the account of a provider, what groups give, and what it sends about people |
-//! | [`wire`] | the JSON that web, REST and command line share |
-//! | [`cases`], [`policy_file`], [`preview`] | the policy test file, policies as files, and what a draft would do |
-//! | [`nearest`](mod@nearest) | the name that was probably meant by one that does not exist |
+//! | [`action`], [`resources`], [`people`] | actions, their targets, and members with their permissions |
+//! | [`policy`] | templates, conditions, approvers, quorums, bindings and policy matching |
+//! | [`evaluation`] | quorum evaluation, with explanations and missing approvals |
+//! | [`changes`], [`impact`] | the effects of policy and membership changes, including unsatisfiable quorums |
+//! | [`gate`] | the decision on a newly opened request |
+//! | [`analysis`] | exhaustive policy analysis: findings, and whether an edit is weaker or stronger |
+//! | [`break_glass`] | sessions that bypass the gate, their limits and their mandatory review |
+//! | [`request`] | the request lifecycle: review, supersede, nudge, cancel, expire, claim, result |
+//! | [`factor`] | confirmation of approvals and sessions with a passkey or a code |
+//! | [`simulation`], [`replay`] | dry runs of a request, and replays of past requests against a policy |
+//! | [`insights`] | daily statistics on how long requests waited for a decision |
+//! | [`pipelines`] | the CI jobs that a service account trusts, and who started them |
+//! | [`execution`] | the choice of an executor webhook, and the progress of an execution |
+//! | [`event`], [`audience`] | events as data and as sentences, and the members to notify |
+//! | [`names`], [`letters`] | name comparison that ignores case and the encoding of accents |
+//! | [`labels`] | parsing, storing and comparing labels of environments and clusters |
+//! | [`time`], [`zone`] | local dates, duration formatting and time zones |
+//! | [`audit`] | the hash chain that proves the integrity of the audit log |
+//! | [`erasure`] | finding and replacing personal data in events |
+//! | [`markdown`] | converting Markdown to plain text |
+//! | [`machine_text`] | sanitizing text from pipelines and executors for storage |
+//! | [`visible`], [`terminal`] | deceptive characters, and terminal colours and progress output |
+//! | [`difference`] | text diffs and secret redaction |
+//! | [`refusal`] | all reasons for refusing an operation, with their messages |
+//! | [`single_sign_on`], [`scim`] | joining through an identity provider, group mappings and provisioning |
+//! | [`wire`] | JSON types shared by the web app, the REST API and the CLI |
+//! | [`cases`], [`policy_file`], [`preview`] | policy test files, policies as files, and previews of drafts |
+//! | [`nearest`](mod@nearest) | "did you mean" suggestions for unknown names |
 //!
-//! Modules import each other one way only, so that each can be read after those below it. `tests/imports.rs` holds that.
+//! Modules have no import cycles, so each can be read after its dependencies. `tests/imports.rs` checks this.
 //!
 //! # Invariants
 //!
-//! - No quorum, no approval: a request becomes approved only when every enforced matched policy
-//!   is satisfied, when none matched, or when a break-glass session bypassed them.
-//! - More approvals never un-satisfy a policy.
+//! - A request is approved only if every matched enforced policy is satisfied, no policy matched, or a break-glass
+//!   session bypassed them.
+//! - Adding approvals never makes a satisfied policy unsatisfied.
 //! - The requester never counts for a policy whose `requesterCanApprove` is false.
-//! - A claim is taken once; nothing leads from executing back to approved.
-//! - An [`Outcome`] cannot be built without an event.
+//! - A request can be claimed only once. No transition leads from executing back to approved.
+//! - An [`Outcome`] always has at least one event.
 
 #[macro_use(t)]
 extern crate words;
@@ -127,5 +126,5 @@ pub use request::{Outcome, Request, State, StateName};
 pub use resources::{Cluster, Directory, Environment, Project, Target};
 pub use shared::Shared;
 
-/// An instant, always UTC, always passed in.
+/// A UTC timestamp. Callers always pass the time in, because this crate never reads the clock.
 pub type Timestamp = chrono::DateTime<chrono::Utc>;

@@ -25,7 +25,7 @@ pub fn role(number: u64) -> OrgRoleId {
     OrgRoleId(id(3, number))
 }
 
-/// Numbers that look random and are the same in every run.
+/// Returns a deterministic pseudo-random number for `seed` (SplitMix64).
 pub fn scatter(seed: u64) -> u64 {
     let mut x = seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
     x = (x ^ (x >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -33,7 +33,8 @@ pub fn scatter(seed: u64) -> u64 {
     x ^ (x >> 31)
 }
 
-/// Everyone is in one to three teams and may review; each of 19 roles is held by about a hundred.
+/// Builds a roster in which every member can review and is in one to three teams. Each of 19 roles has about 100
+/// members.
 pub fn roster() -> Roster {
     let members = (0..MEMBERS).map(|number| {
         let many = 1 + scatter(number) % 3;
@@ -60,7 +61,7 @@ pub fn roster() -> Roster {
     Roster::new(members.collect::<Vec<_>>(), teams.collect::<Vec<_>>(), roles.collect::<Vec<_>>())
 }
 
-/// The fastest of so many runs.
+/// Calls `run` `runs` times and returns the shortest duration.
 pub fn fastest<T>(runs: u32, mut run: impl FnMut() -> T) -> Duration {
     let timed = |_| {
         let start = Instant::now();
@@ -70,7 +71,7 @@ pub fn fastest<T>(runs: u32, mut run: impl FnMut() -> T) -> Duration {
     (0..runs).map(timed).min().unwrap_or_default()
 }
 
-/// A policy of the organization that always applies, to every action.
+/// Builds an organization-wide policy without conditions that covers every action.
 pub fn policy(number: u64, quorum: Quorum, approvers: Option<Approvers>) -> Policy {
     let template = Template {
         name: format!("policy {number}"),

@@ -1,4 +1,4 @@
-//! An organization's own action as people write it: in forms, REST bodies and files.
+//! Input for a custom action, as it appears in forms, REST bodies and files.
 
 use super::{Action, ActionType, CustomAction, CustomKey, Definition, Risk};
 use crate::fields::{FieldErrors, optional_text, required_line};
@@ -8,21 +8,22 @@ use serde::{Deserialize, Deserializer, Serialize};
 use std::borrow::Cow;
 use std::str::FromStr;
 
-/// An action before it is checked. Only its key is required.
+/// The fields of a custom action. Only the key is required.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ActionBody {
-    /// The key, as pipelines write it: `terraform.apply`. Required for a new action, and never changes.
+    /// The key that pipelines use, such as `terraform.apply`. Required for a new action. Can't be changed.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub key: String,
-    /// The name: `Terraform Apply`. Made from the key by default.
+    /// The display name, such as `Terraform Apply`. Derived from the key by default.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// What it does, before the name of the target: `Apply Terraform plan to`. Made from the name by default.
+    /// The phrase before the target's name in headlines, such as `Apply Terraform plan to`. Derived from the name by
+    /// default.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub verb: String,
-    /// What it does, in a few words.
+    /// A short description of the action.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
     /// `medium`, `high` (default) or `critical`.
@@ -31,8 +32,7 @@ pub struct ActionBody {
     /// The kinds of target that requests can name: `organization`, `project`, `cluster`, `environment` (default).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub targets: Vec<String>,
-    /// The type under which lists show it: `project` (default), `cluster`, `release`, `promotion`, `rollback` or
-    /// `security`.
+    /// The type used to filter lists: `project` (default), `cluster`, `release`, `promotion`, `rollback` or `security`.
     #[serde(default, rename = "type", skip_serializing_if = "String::is_empty")]
     pub kind: String,
     /// Whether a freeze of the environment blocks it. Defaults to true.
@@ -47,22 +47,20 @@ pub struct ActionBody {
     pub payload_schema: Option<serde_json::Value>,
 }
 
-/// Reads `null` as `Some(Value::Null)`, to tell it from a field that is left out.
+/// Deserializes `null` as `Some(Value::Null)`, to distinguish it from a missing field.
 fn keep_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<serde_json::Value>, D::Error> {
     serde_json::Value::deserialize(deserializer).map(Some)
 }
 
-/// Where no target is named. An action that can be aimed at a whole project as well gets around policies of its environments.
+/// Environments only, because an action that can also target a whole project could bypass its environments' policies.
 const USUAL_TARGETS: [Scope; 1] = [Scope::Environment];
 
 impl ActionBody {
-    /// The longest schema, in characters of JSON: it is kept in memory, and read for each request.
+    /// The maximum length of a schema's JSON. Schemas stay in memory and are read for every request.
     pub const LONGEST_SCHEMA: usize = 50_000;
 
-    /// The action that is meant. Whether its schema is one, the caller checks.
-    ///
-    /// # Errors
-    /// Every field that cannot be accepted, at once.
+    /// Validates the input and builds the action, or reports all invalid fields. The caller must check that the schema
+    /// is a valid JSON Schema.
     pub fn check(&self) -> Result<CustomAction, FieldErrors> {
         let mut errors = FieldErrors::default();
         let key = self.key.trim().to_ascii_lowercase();
@@ -120,7 +118,7 @@ impl ActionBody {
         })
     }
 
-    /// An action in the shape in which it is written, with every field but an absent schema.
+    /// Builds the body for an action, with every field set. The schema is omitted if there is none.
     pub fn of(action: &CustomAction) -> Self {
         let CustomAction { definition, payload_schema, .. } = action;
         Self {
@@ -129,7 +127,7 @@ impl ActionBody {
         }
     }
 
-    /// The same without what it would be anyway.
+    /// Like [`Self::from_action`], but omits fields that have their default value.
     pub fn brief(action: &CustomAction) -> Self {
         let body = Self::of(action);
         let named = Self { key: body.key.clone(), name: body.name.clone(), ..Self::default() };
@@ -148,7 +146,7 @@ impl ActionBody {
     }
 }
 
-/// A value; nothing where it is the usual one.
+/// Returns `value`, or an empty value if it equals `field_default`.
 fn unless<T: Default + PartialEq>(usual: T, value: T) -> T {
     if value == usual { T::default() } else { value }
 }
@@ -170,13 +168,14 @@ impl From<&Definition> for ActionBody {
     }
 }
 
-/// "Terraform Apply" for `terraform.apply`.
+/// Derives a display name from a key: "Terraform Apply" from `terraform.apply`.
 fn named_after(key: &str) -> String {
     let words = key.split(['.', '_', '-']).filter(|word| !word.is_empty());
     words.map(capital).collect::<Vec<_>>().join(" ")
 }
 
-/// A word of a list, in any case; `usual` where it is absent.
+/// Parses an enum value, ignoring case. Returns `fallback` if the text is empty, or if it's invalid, which also adds an
+/// error.
 fn word<T: FromStr>(errors: &mut FieldErrors, field: &str, text: &str, usual: T, allowed: &str) -> T {
     let text = text.trim().to_ascii_lowercase();
     if text.is_empty() {
@@ -215,7 +214,6 @@ mod tests {
         assert_eq!(wrong(&body), ["key", "risk", "type", "targets", "payloadSchema"]);
     }
 
-    /// The fields that cannot be accepted.
     fn wrong(body: &ActionBody) -> Vec<String> {
         body.check().unwrap_err().0.into_iter().map(|error| error.field).collect()
     }

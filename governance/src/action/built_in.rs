@@ -5,7 +5,7 @@ use super::{Action, ActionType, Risk};
 use crate::scope::Scope;
 use std::borrow::Cow;
 
-/// A definition as it is written here.
+/// A [`Definition`] with borrowed fields, so that the constants below can use struct update syntax.
 #[derive(Clone, Copy)]
 struct Row {
     action: Action,
@@ -22,7 +22,6 @@ struct Row {
 
 const WORDS: Words = Words { noun: "", doing: "", leads_to: false, start: t!(actions.usual_start), icon: "" };
 
-/// What cluster actions have in common.
 const ON_A_CLUSTER: Row = Row {
     action: Action::ClusterSync,
     name: "",
@@ -36,10 +35,10 @@ const ON_A_CLUSTER: Row = Row {
     words: WORDS,
 };
 
-/// What deliveries to an environment have in common.
+/// Defaults for releases, promotions and rollbacks.
 const DELIVERY: Row = Row { risk: Risk::High, targets: &[Scope::Environment], replaces_older: true, ..ON_A_CLUSTER };
 
-/// What other actions on an environment have in common.
+/// Defaults for the actions that Countersign runs itself, such as freezing an environment.
 const ON_AN_ENVIRONMENT: Row = Row {
     targets: &[Scope::Environment],
     kind: ActionType::Project,
@@ -63,7 +62,7 @@ const fn define(row: Row) -> Definition {
     }
 }
 
-/// All sixteen, in the order of [`Action::BUILT_IN`].
+/// The built-in definitions, in the order of [`Action::BUILT_IN`].
 pub(super) static BUILT_IN: [Definition; 16] = [
     define(Row {
         action: Action::ReleaseDeploy,

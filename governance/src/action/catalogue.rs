@@ -1,4 +1,4 @@
-//! The actions of an organization: the built-in ones and its own.
+//! An organization's catalogue of built-in and custom actions.
 
 use super::{Action, ActionBody, BUILT_IN, CustomKey, Definition};
 use crate::fields::FieldError;
@@ -9,21 +9,21 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// An action that an organization defined itself. As JSON it is what people write, which doesn't say whether it is archived.
+/// An action that an organization defined. Serialized as an [`ActionBody`], which omits `archived`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "ActionBody", into = "ActionBody")]
 pub struct CustomAction {
     pub definition: Definition,
-    /// A JSON Schema that payloads must match, as it was written.
+    /// The text of a JSON Schema that payloads must match.
     pub payload_schema: Option<String>,
-    /// No new request can name it.
+    /// Whether the action is archived. New requests can't use an archived action.
     pub archived: bool,
 }
 
 impl CustomAction {
-    /// What tells two meanings of an action apart.
+    /// Returns a digest of the definition and the schema, to detect changes.
     pub fn digest(&self) -> Digest {
-        // These are texts, lists and booleans: they always have a JSON form.
+        // Serializing strings, lists and booleans can't fail.
         let json = serde_json::to_value(self).unwrap_or_default();
         Payload::Json { json: json.into(), before: None }.digest()
     }
@@ -43,12 +43,12 @@ impl From<CustomAction> for ActionBody {
     }
 }
 
-/// All actions of one organization. Copies share what they hold.
+/// All actions of one organization. Cloning is cheap.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Actions(Shared<BTreeMap<CustomKey, CustomAction>>);
 
 impl Actions {
-    /// The built-in actions and these.
+    /// Creates a catalogue of the built-in actions plus `custom`.
     pub fn new(custom: impl IntoIterator<Item = CustomAction>) -> Self {
         let keyed = |action: CustomAction| match action.definition.action {
             Action::Custom(key) => Some((key, action)),
@@ -57,7 +57,7 @@ impl Actions {
         Self(Shared::from(custom.into_iter().filter_map(keyed).collect::<BTreeMap<_, _>>()))
     }
 
-    /// The same with this action as it is given.
+    /// Adds a custom action, replacing any with the same key.
     #[must_use]
     pub fn with(mut self, action: CustomAction) -> Self {
         if let Action::Custom(key) = action.definition.action {
@@ -66,8 +66,7 @@ impl Actions {
         self
     }
 
-    /// What an action means; `None` for a custom one that this organization doesn't have. An archived one keeps its
-    /// meaning.
+    /// Returns an action's definition, even if it's archived. Returns `None` for an unknown custom action.
     pub fn definition(&self, action: Action) -> Option<&Definition> {
         match action {
             Action::Custom(key) => self.0.get(&key).map(|custom| &custom.definition),
@@ -75,38 +74,37 @@ impl Actions {
         }
     }
 
-    /// What an action means, or its key alone where this organization doesn't have it.
+    /// Returns an action's definition, or a placeholder built from its key if the action is unknown.
     pub fn meaning(&self, action: Action) -> Definition {
         self.definition(action).cloned().unwrap_or_else(|| Definition::plain(action))
     }
 
-    /// The name of an action; its key where this organization doesn't have it.
+    /// Returns an action's display name, or its key if the action is unknown.
     pub fn name(&self, action: Action) -> Cow<'_, str> {
         self.definition(action).map_or_else(|| action.to_string().into(), |known| (*known.name).into())
     }
 
-    /// What requests can ask for, policies can name and sessions can cover: the built-in ones in their usual order, then
-    /// the organization's own by key.
+    /// Returns the actions available to requests, policies and sessions: built-in actions first, then unarchived custom
+    /// actions sorted by key.
     pub fn all(&self) -> impl Iterator<Item = &Definition> + Clone {
         BUILT_IN.iter().chain(self.custom().filter(|custom| !custom.archived).map(|custom| &custom.definition))
     }
 
-    /// What past requests can have asked for: the same, and archived ones.
+    /// Like [`Self::all`], but includes archived actions, which past requests can refer to.
     pub fn with_archived(&self) -> impl Iterator<Item = &Definition> + Clone {
         BUILT_IN.iter().chain(self.custom().map(|custom| &custom.definition))
     }
 
-    /// The organization's own actions, archived ones among them, by key.
+    /// Returns the custom actions, including archived ones, sorted by key.
     pub fn custom(&self) -> impl Iterator<Item = &CustomAction> + Clone {
         self.0.values()
     }
 
-    /// One of the organization's own actions.
     pub fn custom_action(&self, key: CustomKey) -> Option<&CustomAction> {
         self.0.get(&key)
     }
 
-    /// The same by the action; `None` for a built-in one.
+    /// Like [`Self::custom_action`], but takes an [`Action`]. Returns `None` for a built-in action.
     pub fn own(&self, action: Action) -> Option<&CustomAction> {
         match action {
             Action::Custom(key) => self.custom_action(key),
@@ -114,10 +112,7 @@ impl Actions {
         }
     }
 
-    /// The action that a text names, in any case and with spaces around it.
-    ///
-    /// # Errors
-    /// The organization has no such action, or archived it.
+    /// Finds an action by key, ignoring case and surrounding whitespace. Fails if the action is unknown or archived.
     pub fn find(&self, text: &str) -> Result<Action, UnknownAction> {
         let key = text.trim().to_ascii_lowercase();
         let unknown = |archived: bool| {
@@ -136,7 +131,7 @@ impl Actions {
     }
 }
 
-/// The organization doesn't have the action that a text names.
+/// The error for an action key that is unknown or archived in this organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownAction {
     text: String,
@@ -145,7 +140,7 @@ pub struct UnknownAction {
     known: Vec<String>,
 }
 
-/// How many actions an error lists.
+/// The maximum number of actions that the error message lists.
 const LISTED: usize = 30;
 
 impl std::fmt::Display for UnknownAction {

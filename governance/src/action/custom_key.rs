@@ -1,32 +1,30 @@
-//! The key of an action that an organization defined itself.
+//! The key of a custom action.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// A key such as `terraform.apply`: lower-case letters, digits, `_` and `-`, in parts that dots separate.
+/// A key such as `terraform.apply`: dot-separated parts of lowercase letters, digits, `_` and `-`.
 ///
-/// Copied like a number, so that actions are.
+/// Stored inline so that `Action` can be `Copy`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CustomKey {
-    /// Zeros follow the text, so that keys are sorted like texts.
+    /// Padded with zeros, so that keys sort like strings.
     bytes: [u8; Self::MOST],
     length: u8,
 }
 
 impl CustomKey {
-    /// How long a key can be.
     pub const MOST: usize = 48;
 
-    /// What a key can be, to follow "must be".
+    /// A description of the key syntax that completes "must be …" in error messages.
     pub const RULE: &'static str = t!(actions.key_rule);
 
-    /// The key as a text.
     pub fn as_str(&self) -> &str {
         std::str::from_utf8(&self.bytes[..usize::from(self.length)]).unwrap_or_default()
     }
 }
 
-/// The text can't be the key of an action.
+/// The error for text that isn't a valid custom action key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NoKey;
 

@@ -1,5 +1,5 @@
-//! What an action means: its words, its risk and its targets. Built-in actions and an organization's own have the same
-//! form, so nothing else needs to tell them apart.
+//! An action's display text, risk and target kinds. Built-in and custom actions share one type, so other code doesn't
+//! need to distinguish them.
 
 use super::built_in::BUILT_IN;
 use super::{Action, ActionType, Category, Risk};
@@ -7,55 +7,51 @@ use crate::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
-/// The definition of an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Definition {
     pub action: Action,
-    /// Its name, as people read it: "Release Deploy".
+    /// The display name, such as "Release Deploy".
     pub name: Cow<'static, str>,
-    /// What it does, before the name of a target: "Deploy", "Apply Terraform plan to".
+    /// The phrase before the target's name in headlines: "Deploy", "Apply Terraform plan to".
     pub verb: Cow<'static, str>,
-    /// What it does, in a few words.
     pub description: Cow<'static, str>,
-    /// How much harm it can do.
     pub risk: Risk,
-    /// The kinds of target that it can have.
+    /// The kinds of target that requests can name.
     pub targets: Cow<'static, [Scope]>,
-    /// Where lists file it.
+    /// The type used to filter lists.
     #[serde(rename = "type")]
     pub kind: ActionType,
-    /// Whether a freeze of the environment that the target names blocks it.
+    /// Whether a freeze of the target environment blocks the action.
     pub blocked_by_freeze: bool,
-    /// Whether its target tells all of what it acts on, so that a newer request replaces an older one.
+    /// Whether a newer request for the same target supersedes an older one.
     pub replaces_older: bool,
-    /// More words for built-in ones.
+    /// Extra display text. Only built-in actions have it.
     #[serde(skip)]
     pub(super) words: Option<Words>,
 }
 
-/// Words that only built-in actions have.
+/// Extra display text and the icon of a built-in action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Words {
-    /// What it is called where there can be many of it: "deployments".
+    /// The plural noun, such as "deployments".
     pub noun: &'static str,
-    /// What leaving it out is called, after "except"; the noun where this is empty.
+    /// The phrase that follows "except", such as "changing policies". If empty, `noun` is used.
     pub doing: &'static str,
-    /// Whether it goes *to* an environment, and doesn't happen *in* it.
+    /// Whether sentences say "*to* an environment" instead of "*in* an environment".
     pub leads_to: bool,
-    /// What the button says that starts it: "Start deployment".
+    /// The label of the button that starts the action, such as "Start deployment".
     pub start: &'static str,
-    /// The name of its icon.
     pub icon: &'static str,
 }
 
 impl Definition {
-    /// What a built-in action means; `None` for any other.
+    /// Returns a built-in action's definition, or `None` for a custom action.
     pub fn of_built_in(action: Action) -> Option<&'static Self> {
         BUILT_IN.iter().find(|definition| definition.action == action)
     }
 
-    /// What is known of an action that has no definition: its key.
+    /// Builds a stand-in for an action without a definition, using its key as the name.
     pub fn plain(action: Action) -> Self {
         Self {
             action,
@@ -71,38 +67,38 @@ impl Definition {
         }
     }
 
-    /// What it asks for on a target: "Deploy api / production", "Run command on eu-1".
+    /// Returns a request's headline: "Deploy api / production", "Run command on eu-1".
     pub fn headline(&self, target: &str) -> String {
         format!("{} {target}", self.verb)
     }
 
-    /// What it is called where there can be many of it: "deployments", "Terraform apply actions".
+    /// Returns the plural noun: "deployments", "Terraform apply actions".
     pub fn noun(&self) -> Cow<'static, str> {
         self.words.map_or_else(|| t!(actions.usual_noun, name = self.name).into(), |words| words.noun.into())
     }
 
-    /// What leaving it out is called, after "except": "changing policies", "deployments".
+    /// Returns the phrase that follows "except": "changing policies", "deployments".
     pub fn doing(&self) -> Cow<'static, str> {
         let doing = self.words.map(|words| words.doing).filter(|doing| !doing.is_empty());
         doing.map_or_else(|| self.noun(), Cow::Borrowed)
     }
 
-    /// Whether it goes *to* an environment, and doesn't happen *in* it.
+    /// Whether sentences say "*to* an environment" instead of "*in* an environment".
     pub fn leads_to(&self) -> bool {
         self.words.is_some_and(|words| words.leads_to)
     }
 
-    /// What the button says that starts it.
+    /// Returns the label of the button that starts the action.
     pub fn start(&self) -> &'static str {
         self.words.map_or(t!(actions.usual_start), |words| words.start)
     }
 
-    /// The name of its icon.
+    /// Returns the name of the action's icon.
     pub fn icon(&self) -> &'static str {
         self.words.map_or("zap", |words| words.icon)
     }
 
-    /// Its group in lists to choose from.
+    /// Returns the group that the action appears under in pickers.
     pub fn category(&self) -> Category {
         match self.targets.first() {
             _ if matches!(self.action, Action::Custom(_)) => Category::Custom,

@@ -1,4 +1,4 @@
-//! Protected actions: sixteen that are built in, and those that an organization defines itself (docs/rules.md, section 2).
+//! Protected actions: sixteen built-in actions, and an organization's custom actions (docs/rules.md, section 2).
 
 mod body;
 mod built_in;
@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// How much harm an action can do.
+/// The amount of harm that an action can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -31,7 +31,7 @@ pub enum Risk {
 }
 
 impl Risk {
-    /// The word for it, in lower case.
+    /// Returns the lowercase name used in JSON.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Medium => "medium",
@@ -48,17 +48,17 @@ impl FromStr for Risk {
     }
 }
 
-/// The groups in which actions are offered.
+/// The group that an action appears under in pickers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Category {
     Project,
     Cluster,
     Security,
-    /// The organization's own.
+    /// Actions that the organization defined.
     Custom,
 }
 
-/// The inbox's filter by type.
+/// The type of an action, used to filter the inbox.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
@@ -72,11 +72,11 @@ pub enum ActionType {
 }
 
 impl ActionType {
-    /// All of them, in the order in which the filter offers them.
+    /// All types, in the order of the inbox filter.
     pub const ALL: [Self; 6] =
         [Self::Cluster, Self::Project, Self::Release, Self::Promotion, Self::Rollback, Self::Security];
 
-    /// The word for it, as it stands in an address.
+    /// Returns the lowercase name used in URLs.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Cluster => "cluster",
@@ -96,18 +96,18 @@ impl FromStr for ActionType {
     }
 }
 
-/// Who carries an approved action out (docs/rules.md, section 8).
+/// The party that runs an approved action (docs/rules.md, section 8).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Executor {
     /// The pipeline or person that claims the request.
     Caller,
-    /// Countersign itself, at once when approved.
+    /// Countersign itself, immediately after approval.
     Countersign,
 }
 
-/// A protected action, by its key. What it means, its [`Definition`] says, which the organization's [`Actions`] hold.
+/// A protected action, identified by its key. Look up its [`Definition`] in the organization's [`Actions`].
 ///
-/// Built-in actions come first where actions are sorted, in the order of docs/rules.md, section 2.
+/// Built-in actions sort first, in the order of docs/rules.md, section 2.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Action {
@@ -127,11 +127,10 @@ pub enum Action {
     ResourceDelete,
     TokenIssue,
     BreakGlassInitiate,
-    /// One that an organization defined itself.
+    /// An action that an organization defined.
     Custom(CustomKey),
 }
 
-/// The built-in actions with their keys.
 const KEYS: [(Action, &str); 16] = [
     (Action::ReleaseDeploy, "release.deploy"),
     (Action::PromotionExecute, "promotion.execute"),
@@ -163,7 +162,7 @@ impl Action {
         all
     };
 
-    /// Its key, as pipelines write it.
+    /// Returns the key that pipelines use, such as `release.deploy`.
     pub fn key(&self) -> &str {
         match self {
             Self::Custom(key) => key.as_str(),
@@ -171,8 +170,8 @@ impl Action {
         }
     }
 
-    /// It with what it is aimed at, in words: "release.deploy to api / production". A break-glass session is always
-    /// asked of the organization, wherever it is to hold.
+    /// Describes the action with its target: "release.deploy to api / production". Starting break-glass omits the
+    /// target, because it's always the organization, whatever the session covers.
     pub fn on(self, target: &str) -> String {
         match self {
             Self::BreakGlassInitiate => t!(actions.break_glass_start).to_owned(),
@@ -180,7 +179,7 @@ impl Action {
         }
     }
 
-    /// Who carries it out once it is approved.
+    /// Returns the party that runs the action after approval.
     pub const fn executor(self) -> Executor {
         match self {
             Self::EnvironmentFreeze
@@ -192,9 +191,10 @@ impl Action {
         }
     }
 
-    /// The permissions that asking for it needs. What Countersign executes itself needs that of the change
-    /// which it brings about, too: it would otherwise be open to everyone wherever no policy gates it.
-    /// Starting a break-glass session needs its own alone.
+    /// Returns the permissions needed to request this action.
+    ///
+    /// An action that Countersign runs itself also needs the permission for the change it makes. Otherwise anyone could
+    /// make that change if no policy covers it. Starting break-glass needs only its own permission.
     pub const fn needs(self) -> &'static [Permission] {
         match self {
             Self::EnvironmentFreeze | Self::EnvironmentUnfreeze | Self::ProjectDelete => {
@@ -213,12 +213,12 @@ impl fmt::Display for Action {
     }
 }
 
-/// The text can't be the key of an action.
+/// The error for text that isn't a valid action key.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(actions.not_a_key, text = .0, rule = CustomKey::RULE))]
 pub struct NoAction(pub String);
 
-/// The action with this key, whether or not an organization has it: [`Actions::find`] tells that.
+/// Parses an action key. Use [`Actions::find`] to also check that the organization has the action.
 impl FromStr for Action {
     type Err = NoAction;
     fn from_str(text: &str) -> Result<Self, NoAction> {

@@ -1,13 +1,13 @@
-//! Actions that many organizations protect, ready to be switched on.
+//! Presets for commonly protected custom actions, which an organization can turn on.
 
 use super::{Action, ActionType, Definition, Risk};
 use crate::scope::Scope;
 use std::borrow::Cow;
 
-/// Words of an action: its key, name, verb and description.
+/// A preset's key, name, verb and description.
 type Words = [&'static str; 4];
 
-/// Actions on an environment, which a freeze blocks.
+/// Presets that target an environment. A freeze blocks them.
 const ON_AN_ENVIRONMENT: [(Words, Risk); 4] = [
     (
         [
@@ -47,7 +47,6 @@ const ON_AN_ENVIRONMENT: [(Words, Risk); 4] = [
     ),
 ];
 
-/// Actions that can have any target.
 const ANYWHERE: [(Words, Risk); 3] = [
     (
         [
@@ -78,7 +77,7 @@ const ANYWHERE: [(Words, Risk); 3] = [
     ),
 ];
 
-/// Definitions that an organization can take as they are, or as a beginning for its own.
+/// Returns the presets. An organization can use them unchanged or customize them.
 pub fn ready_made() -> Vec<Definition> {
     let define = |([key, name, verb, description], risk): (Words, Risk), targets: &'static [Scope]| {
         Some(Definition {
@@ -89,9 +88,9 @@ pub fn ready_made() -> Vec<Definition> {
             risk,
             targets: Cow::Borrowed(targets),
             kind: if targets.contains(&Scope::Organization) { ActionType::Security } else { ActionType::Project },
-            // Neither a secret that is read nor access that is granted changes an environment.
+            // Reading a secret or granting access doesn't change an environment.
             blocked_by_freeze: !matches!(key, "secret.read" | "access.grant"),
-            // A newer plan is made after the older one.
+            // A newer Terraform plan makes the older one obsolete.
             replaces_older: key.starts_with("terraform."),
             words: None,
         })

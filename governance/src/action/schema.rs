@@ -1,4 +1,4 @@
-//! Checks of a payload schema that need no validator: parts that have no effect, and references that multiply the work.
+//! Static checks of a payload schema: keywords that have no effect, and references that make validation too expensive.
 
 use crate::nearest::nearest;
 use crate::visible::one_line;
@@ -20,7 +20,7 @@ const PLAIN: &str = "type enum const required dependentRequired format pattern m
 const FORMATS: &str = "date date-time time duration email idn-email hostname ipv4 ipv6 uri uri-reference uri-template iri \
     iri-reference uuid regex json-pointer relative-json-pointer";
 
-/// Older drafts, each with the keywords and formats that came right after it.
+/// Older drafts, each with the keywords and formats that the next draft added.
 const ADDED_AFTER: [(&str, &str); 4] = [
     ("2019-09", "prefixItems $dynamicRef"),
     (
@@ -30,12 +30,12 @@ const ADDED_AFTER: [(&str, &str); 4] = [
     ("draft-06", "if then else iri iri-reference idn-email relative-json-pointer"),
     ("draft-04", "const contains propertyNames uri-reference uri-template json-pointer"),
 ];
-/// Keywords that check nothing themselves.
+/// Keywords that don't validate anything.
 const ANNOTATIONS: &str = "title description default examples deprecated readOnly writeOnly definitions id";
 
-/// How many subschemas can apply to one value, counting each way to reach them.
+/// The maximum number of subschemas that can apply to one value. A subschema counts once for each path to it.
 pub const MAX_APPLICATIONS: u64 = 20_000;
-/// How many references and combinations can follow each other on one value.
+/// The maximum nesting of references and combinators on one value.
 const MAX_CHAIN: usize = 200;
 const MAX_WARNINGS: usize = 10;
 const MAX_NAME_CHARS: usize = 60;
@@ -44,7 +44,7 @@ fn has(list: &str, word: &str) -> bool {
     list.split_whitespace().any(|known| known == word)
 }
 
-/// The subschemas directly under these keywords, each with its path from `schema`.
+/// Returns the subschemas directly under these keywords, each with its path from `schema`.
 fn children<'a>(schema: &'a Map<String, Value>, keywords: &str) -> Vec<(String, &'a Map<String, Value>)> {
     let mut found = Vec::new();
     for (keyword, value) in schema.iter().filter(|(keyword, _)| has(keywords, keyword)) {
@@ -61,7 +61,7 @@ fn children<'a>(schema: &'a Map<String, Value>, keywords: &str) -> Vec<(String, 
     found.into_iter().filter_map(|(path, child)| Some((path, child.as_object()?))).collect()
 }
 
-/// The schema and all its subschemas, each with a prefix for the paths of its keywords, such as `properties.name.`.
+/// Returns the schema and all its subschemas, each with the path prefix of its keywords, such as `properties.name.`.
 fn subschemas(root: &Value) -> Vec<(String, &Map<String, Value>)> {
     let mut all: Vec<_> = root.as_object().map(|root| (String::new(), root)).into_iter().collect();
     let mut next = 0;
@@ -73,7 +73,7 @@ fn subschemas(root: &Value) -> Vec<(String, &Map<String, Value>)> {
     all
 }
 
-/// Returns a sentence for each unknown keyword or format: JSON Schema ignores them, so they check nothing.
+/// Returns warnings about unknown keywords and formats. JSON Schema ignores them, so they validate nothing.
 pub fn warnings(schema: &Value) -> Vec<String> {
     let keywords = || [SAME_VALUE, OTHER_VALUES, PLAIN].into_iter().flat_map(str::split_whitespace);
     let suggestion =
@@ -102,7 +102,7 @@ pub fn warnings(schema: &Value) -> Vec<String> {
     warnings.take(MAX_WARNINGS).collect()
 }
 
-/// `draft` is an index of [`ADDED_AFTER`]. Up to draft 7, everything beside a `$ref` is ignored.
+/// `draft` is an index into [`ADDED_AFTER_DRAFT`]. Up to draft 7, all siblings of a `$ref` are ignored.
 fn is_ignored_by_draft(draft: usize, schema: &Map<String, Value>, keyword: &str) -> bool {
     let name = schema[keyword].as_str().filter(|_| keyword == "format").unwrap_or(keyword);
     let checks = !(keyword.starts_with('$') || keyword.starts_with("x-") || has(ANNOTATIONS, keyword));
@@ -117,7 +117,8 @@ pub fn multiplies_work(root: &Value) -> bool {
     subschemas(root).iter().any(|(_, schema)| applications(root, schema, 0, &mut counts) > MAX_APPLICATIONS)
 }
 
-/// Follows only references that are JSON Pointers. The limits of the check itself cover the others.
+/// Counts the subschemas that apply to one value. Follows only JSON Pointer references. The limits on validation itself
+/// cover other references.
 fn applications(
     root: &Value,
     schema: &Map<String, Value>,

@@ -1,8 +1,8 @@
-//! Whether an edit makes a policy weaker or stronger, with a request that shows it.
+//! Checks whether an edit makes a policy weaker or stronger, and finds an example request.
 //!
-//! Weaker: there is a request that the new version lets through and the old one does not, with the
-//! same approvals. Stronger: the reverse. Looked for in the whole space, by the present membership,
-//! for every requester and every set of approvals; see [`super::implies`].
+//! The edit is weaker if the new version allows a request that the old one doesn't, given the same approvals. It's
+//! stronger in the reverse case. The search covers the whole request space, every requester and every set of approvals,
+//! with the current members. See [`super::implies`].
 
 use super::coverage::Coverage;
 use super::example::{Case, Example, Teller};
@@ -23,7 +23,7 @@ use uuid::Uuid;
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Change {
-    /// Proven to let the same requests through.
+    /// Both versions are proven to allow the same requests.
     Same,
     Weaker,
     Stronger,
@@ -34,7 +34,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// The word for it.
+    /// Returns the lowercase name used in JSON.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Same => "same",
@@ -45,7 +45,7 @@ impl Change {
         }
     }
 
-    /// What it makes of what is in force, in a few words: "Weaker".
+    /// Returns a short label, such as "Weaker".
     pub const fn strength(self) -> &'static str {
         match self {
             Self::Same => t!(analysis.same_title),
@@ -56,7 +56,7 @@ impl Change {
         }
     }
 
-    /// What it means, as a sentence.
+    /// Returns a one-sentence explanation.
     pub const fn says(self) -> &'static str {
         match self {
             Self::Same => t!(analysis.same_text),
@@ -68,19 +68,19 @@ impl Change {
     }
 }
 
-/// How two versions differ in strength.
+/// The result of comparing two versions of a policy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
-    /// What only the new version lets through.
+    /// A request that only the new version allows.
     pub weaker: Option<Example>,
-    /// What only the old version lets through.
+    /// A request that only the old version allows.
     pub stronger: Option<Example>,
-    /// Whether a missing example proves that there is none.
+    /// Whether the search was complete, so that a `None` above proves that no such request exists.
     pub proven: bool,
 }
 
 impl Comparison {
-    /// The two in one word.
+    /// Summarizes the comparison as a [`Change`].
     pub const fn change(&self) -> Change {
         match (&self.weaker, &self.stronger) {
             (Some(_), Some(_)) => Change::Both,
@@ -92,17 +92,18 @@ impl Comparison {
     }
 }
 
-/// Whether a template in force at these places becomes weaker or stronger, over every hour of a year
-/// from `now`, every target and action, by the present membership. Without places, as if each were
-/// bound to everything that its scope allows, and to things that are not there yet. So, too, where the
-/// versions ask for other labels and that makes no difference for what is there.
+/// Checks whether a template bound at `places` becomes weaker or stronger. Covers every target, action and hour of the
+/// year after `now`, with the current members.
 ///
-/// Takes the looks of one search ([`Looks`]) at most; see [`Change::Undecided`].
+/// If `places` is empty, each version is treated as bound everywhere its scope allows, including to hypothetical
+/// resources. The same applies if the versions require different labels but behave the same on existing resources.
+///
+/// Uses one default search budget ([`Looks`]). See [`Change::Undecided`].
 pub fn compare(old: &Template, new: &Template, places: &[Place], facts: &Facts, now: Timestamp) -> Comparison {
     compare_within(old, new, places, facts, now, &Looks::default())
 }
 
-/// The same with looks that are shared with other comparisons.
+/// Like [`compare`], but with a search budget that other comparisons can share.
 pub fn compare_within(
     old: &Template,
     new: &Template,
@@ -113,7 +114,7 @@ pub fn compare_within(
 ) -> Comparison {
     let found = compare_at(old, new, places, facts, now, looks);
     let relabelled = found.change() == Change::Same && old.conditions.labels != new.conditions.labels;
-    // Nothing new comes to a single environment.
+    // A binding to a single environment can't gain new targets.
     if relabelled && places.iter().any(|place| place.scope() != Scope::Environment) {
         return compare_at(old, new, &[], facts, now, looks);
     }
@@ -154,8 +155,7 @@ fn compare_at(
     }
 }
 
-/// Whether two templates gate the same: they say the same but for their names and descriptions, and whom they tell of
-/// requests that wait long.
+/// Whether two templates are equal, ignoring their names, descriptions and reminders.
 pub(super) fn alike(one: &Template, other: &Template) -> bool {
     let Template {
         name: _,
@@ -186,7 +186,7 @@ fn in_force(template: &Template) -> Policy {
     Policy { id: TemplateId(Uuid::nil()), version: 1, template: template.clone() }
 }
 
-/// One of the two versions.
+/// The old or the new version in a comparison.
 struct Half<'a> {
     template: &'a Template,
     side: Side<'a>,
@@ -200,7 +200,7 @@ impl<'a> Half<'a> {
     }
 }
 
-/// A request that one version lets through and the other stops, and what either does, in words.
+/// A request that one version allows and the other doesn't, with a description of each outcome.
 #[derive(Debug, PartialEq, Eq)]
 struct Gap {
     cell: Cell,
@@ -225,7 +225,7 @@ impl Found {
     }
 }
 
-/// A request that `lenient` lets through and `strict` stops.
+/// Searches for a request that `lenient` allows and `strict` doesn't.
 fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, looks: &Looks) -> Found {
     let roster = &facts.roster;
     let gap = |cell, case, passes: &str, stops: String| {
@@ -251,7 +251,7 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
     for cell in space.first_for_each_asker(&both) {
         match implies(&lenient.side, &strict.side, cell.action, roster, looks) {
             Implied::Unless(Counterexample { approvals, requester }) => {
-                // Fewer approvals leave no less open.
+                // Shrink the example. A subset of the approvals can't satisfy the strict version either.
                 let approvals = lenient.side.fewest_of(approvals, roster, looks);
                 let missing = strict.side.missing(&approvals, requester, roster);
                 let case = Case { approvals, requester, ..Case::default() };
@@ -265,7 +265,7 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
     let reason = |half: &Half| half.template.conditions.require_reason;
     let delegates = |half: &Half| half.template.allow_delegates;
     let unknown_trigger = |half: &Half| half.template.conditions.unknown_trigger;
-    // Approvals that aren't confirmed count as none, which is enough for some.
+    // Step-up discards unconfirmed approvals, which doesn't matter if the quorum is empty.
     let stops_unconfirmed = strict.template.require_step_up && !quorum.asks_for_nothing();
     match &lenient.side.easiest {
         Some(approvals) if reason(strict) && !reason(lenient) => {

@@ -1,10 +1,10 @@
-//! What a bound template matches, over the whole space.
+//! The part of the request space that a bound template matches.
 //!
-//! A template matches where its target stands at one of the places, it protects the action, and its
-//! conditions hold. All are joined with AND and each looks at one axis alone, so what it matches is
-//! a product, and a set for each axis describes it. The parts are decided by the evaluator's own
-//! functions ([`Place::holds`], [`Template::protects`], [`crate::policy::Conditions::environment_keys`], `hold_at`
-//! and [`crate::policy::RequiredLabels::hold`]); a property test holds the product against [`crate::policy::resolve`].
+//! A template matches if the target is within one of its places, it protects the action, and its conditions hold. Each
+//! test depends on one axis only, so the coverage is the Cartesian product of one set per axis. The sets are computed
+//! with the evaluator's own functions ([`Place::holds`], [`Template::protects`],
+//! [`crate::policy::Conditions::environment_keys`], `hold_at` and [`crate::policy::RequiredLabels::hold`]). A property
+//! test checks the product against [`crate::policy::resolve`].
 
 use super::bits::Bits;
 use super::space::{Cell, Kind, Space};
@@ -14,17 +14,16 @@ use crate::policy::{Place, Template};
 use crate::resources::Target;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The requests that a template matches at some places.
+/// The requests that a template matches when it's bound at a set of places.
 #[derive(Clone, Debug)]
 pub struct Coverage {
     pub(super) moments: Bits,
-    /// Those that stand at one of the places, in an environment and with labels that the conditions allow.
+    /// The targets within one of the places whose environment name and labels meet the conditions.
     pub(super) targets: Bits,
     pub(super) actions: Bits,
 }
 
 impl Coverage {
-    /// What both hold.
     pub(super) fn and(&self, other: &Self) -> Self {
         Self {
             moments: self.moments.and(&other.moments),
@@ -35,13 +34,13 @@ impl Coverage {
 }
 
 impl Space<'_> {
-    /// What a template matches at these places, which must be among those of the space.
+    /// Returns the coverage of a template bound at `places`. The space must have been built with these places.
     pub fn coverage<'p>(&self, template: &Template, places: impl IntoIterator<Item = &'p Place>) -> Coverage {
         let conditions = &template.conditions;
         let nowhere = Bits::none(self.targets.len());
         let standing = places.into_iter().filter_map(|place| self.stands.get(place));
         let standing = standing.fold(nowhere, |all, place| all.or(place));
-        // Many targets share a name.
+        // Test each distinct environment name only once, because many targets share one.
         let names = self.targets.iter().map(|target| self.directory.environment_name(target)).collect::<Vec<_>>();
         let distinct: BTreeSet<Option<&str>> = names.iter().copied().collect();
         let wanted = conditions.environment_keys();
@@ -57,12 +56,11 @@ impl Space<'_> {
         }
     }
 
-    /// A request that a coverage holds; none where it holds nothing.
+    /// Returns the first request in the coverage, or `None` if the coverage is empty.
     pub fn first(&self, coverage: &Coverage) -> Option<Cell> {
         self.first_of(&coverage.actions, coverage)
     }
 
-    /// The same for some of its actions.
     fn first_of(&self, actions: &Bits, coverage: &Coverage) -> Option<Cell> {
         let at = coverage.moments.first()?;
         let of_kind =
@@ -71,7 +69,7 @@ impl Space<'_> {
         Some(self.cell(action, target, at))
     }
 
-    /// A request that `one` holds and `other` does not.
+    /// Returns a request that is in `coverage` but not in `other`.
     pub fn first_outside(&self, one: &Coverage, other: &Coverage) -> Option<Cell> {
         let at = one.moments.first()?;
         let untimely = one.moments.without(&other.moments).first();
@@ -89,8 +87,8 @@ impl Space<'_> {
         Some(self.cell(action, target, at))
     }
 
-    /// A request for each kind of people who may ask for what a coverage holds. Who may ask for what needs
-    /// more permissions may ask for what needs only some of them, so a request for that stands for both.
+    /// Returns one request from the coverage for each minimal set of permissions needed to open it. Larger sets are
+    /// skipped, because a member who has them can also open the requests that need a subset.
     pub(super) fn first_for_each_asker(&self, coverage: &Coverage) -> Vec<Cell> {
         let found = self.askers.iter().filter_map(|(needs, actions)| {
             let cell = self.first_of(&coverage.actions.and(actions), coverage)?;

@@ -1,4 +1,4 @@
-//! A request on which two versions of a policy differ, as one plain sentence.
+//! Builds an example request on which two versions of a policy differ, and describes it in one sentence.
 
 use super::space::Cell;
 use crate::Timestamp;
@@ -11,35 +11,35 @@ use crate::resources::{Directory, Target};
 use crate::zone::Tz;
 use std::collections::BTreeSet;
 
-/// A request that one version lets through and the other does not.
+/// A request that one version allows and the other doesn't.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Example {
     pub action: Action,
     pub target: Target,
     pub target_name: String,
     pub at: Timestamp,
-    /// Who asks; `None` for a newcomer, where every member approves.
+    /// The requester. `None` stands for a CI job, or for a new member if no current member fits.
     pub requester: Option<MemberId>,
-    /// Who has approved.
+    /// The members who approved.
     pub approvals: BTreeSet<MemberId>,
     /// The example in one sentence.
     pub says: String,
 }
 
-/// What is needed to tell an example.
+/// The context needed to build an [`Example`].
 #[derive(Clone, Copy)]
 pub(super) struct Teller<'a> {
     pub(super) facts: &'a Facts,
-    /// The resources, among them such as are not there yet.
+    /// The resources, including hypothetical ones.
     pub(super) directory: &'a Directory,
-    /// The zone in which times are told; `None` where they make no difference.
+    /// The time zone for displaying times. `None` if neither version has a time condition.
     pub(super) zone: Option<Tz>,
     /// The conditions of both versions.
     pub(super) conditions: [&'a Conditions; 2],
 }
 
 impl<'a> Teller<'a> {
-    /// Tells times in the zone of the version that looks at them.
+    /// Uses the time zone of the first version that has a time condition.
     pub(super) fn new(facts: &'a Facts, directory: &'a Directory, old: &'a Template, new: &'a Template) -> Self {
         let timed = |conditions: &&Conditions| !conditions.weekdays.is_empty() || conditions.hours.is_some();
         let conditions = [&old.conditions, &new.conditions];
@@ -48,8 +48,8 @@ impl<'a> Teller<'a> {
         Self { facts, directory, zone, conditions }
     }
 
-    /// The member who asks: the one that must, or the first by name who may ask for the action and
-    /// has not approved.
+    /// Returns `required` if it's set. Otherwise returns the first member by name who can request the action and hasn't
+    /// approved.
     pub(super) fn asker(
         &self,
         cell: &Cell,
@@ -61,7 +61,7 @@ impl<'a> Teller<'a> {
         must.or_else(|| roster.members().filter(may).min_by_key(|member| (&member.name, member.id)).map(|m| m.id))
     }
 
-    /// The example; `old` and `new` are what either version does.
+    /// Builds the example. `old` and `new` describe the outcome under each version.
     pub(super) fn tell(&self, cell: Cell, case: Case, old: &str, new: &str) -> Example {
         let roster = &self.facts.roster;
         let requester = self.asker(&cell, &case.approvals, case.requester).filter(|_| case.job.is_none());
@@ -92,7 +92,7 @@ impl<'a> Teller<'a> {
         Example { action, target, target_name, at, requester, approvals: case.approvals, says }
     }
 
-    /// What a target has of the labels that either version asks for: " (tier: standard, no team)".
+    /// Describes the target's values for the labels that either version requires: " (tier: standard, no team)".
     fn labels(&self, target: &Target) -> String {
         let keys = self.conditions.into_iter().flat_map(|conditions| conditions.labels.iter()).map(|(key, _)| key);
         let keys: BTreeSet<&str> = keys.collect();
@@ -122,17 +122,17 @@ impl<'a> Teller<'a> {
     }
 }
 
-/// Who asks and who approved.
+/// The requester, approvers and other circumstances of an example request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Case {
     pub(super) approvals: BTreeSet<MemberId>,
-    /// Who must have asked; `None` for anyone else than the approvers.
+    /// The required requester. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,
     pub(super) without_reason: bool,
     /// Whether the approvers confirmed with neither a passkey nor a code.
     pub(super) unconfirmed: bool,
-    /// Whether delegates approved for all of them.
+    /// Whether all approvals came from delegates.
     pub(super) by_delegates: bool,
-    /// The job that asks, in words, if it matters what isn't known of who started it.
+    /// A description of the requesting CI job, if the example depends on an unknown or unverified trigger.
     pub(super) job: Option<&'static str>,
 }

@@ -1,23 +1,23 @@
-//! What analysis finds wrong with a policy, and what to do about it.
+//! A problem that analysis found in a policy, with advice for fixing it.
 
 use crate::ids::Ref;
 use crate::policy::Policy;
 use serde::{Deserialize, Serialize};
 
-/// What's wrong.
+/// The kind of problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum PolicyFlaw {
-    /// None of its actions can be requested at its scope.
+    /// None of the policy's actions can be requested at its scope.
     ProtectsNothing,
-    /// Bound where it can never apply.
+    /// The policy is bound only where it can never apply.
     NeverActive,
     /// A condition names an environment that doesn't exist.
     UnknownEnvironment,
-    /// A condition asks for a label that nothing has.
+    /// A condition requires a label that no environment or cluster has.
     UnknownLabel,
-    /// Not bound to anything.
+    /// The policy isn't bound to anything.
     Unbound,
     /// A duplicate of another policy.
     Twin,
@@ -26,7 +26,7 @@ pub enum PolicyFlaw {
 }
 
 impl PolicyFlaw {
-    /// A few words for it, as the beginning of a line.
+    /// Returns a short title for the problem.
     pub const fn title(self) -> &'static str {
         match self {
             Self::ProtectsNothing => t!(analysis.protects_nothing_title),
@@ -51,17 +51,16 @@ pub struct PolicyFinding {
     pub other: Option<Ref>,
     /// The problem, in one sentence.
     pub says: String,
-    /// What to do, in one sentence.
+    /// Advice for fixing the problem, in one sentence.
     pub advice: String,
 }
 
 impl PolicyFinding {
-    /// A finding about one policy.
     pub(super) fn new(code: PolicyFlaw, policy: &Policy, says: String, advice: String) -> Self {
         Self { code, policy: name(policy), other: None, says, advice }
     }
 
-    /// The same about two.
+    /// Adds the other policy that the finding is about.
     pub(super) fn with(mut self, other: &Policy) -> Self {
         self.other = Some(name(other));
         self

@@ -1,4 +1,4 @@
-//! What is wrong with a set of policies, found by looking at every point of the space.
+//! Finds problems in a set of policies by examining the whole request space.
 
 use super::compare::alike;
 use super::coverage::Coverage;
@@ -17,19 +17,17 @@ use crate::resources::{Directory, Environment};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What is wrong with the policies that can gate, by the present resources and membership, in the
-/// order of their names.
+/// Returns the problems in the organization's policies, ordered by policy name. Uses the current resources and members.
 ///
-/// One space for all of them; a pair is compared further only where what the one covers lies inside
-/// what the other enforces. For p policies, t targets and m moments: p × (t + m) steps of the
-/// evaluator, p² subset tests, and a proof for each pair that overlaps and is not settled by an
-/// example. All of these proofs share the looks of one search ([`Looks`]): shadowing that they do not
-/// reach is not told.
+/// All policies share one space. A pair is compared further only if one policy's enforced coverage is a subset of the
+/// other's. For p policies, t targets and m moments, the cost is p × (t + m) evaluator steps, p² subset tests, and one
+/// proof for each such pair that no simple counterexample settles. The proofs share one search budget ([`Looks`]). Once
+/// it runs out, further shadowing isn't reported.
 pub fn findings(facts: &Facts, now: Timestamp) -> Vec<PolicyFinding> {
     findings_within(facts, now, &Looks::default())
 }
 
-/// The same with so many looks.
+/// Like [`findings`], but with the given search budget.
 pub fn findings_within(facts: &Facts, now: Timestamp, looks: &Looks) -> Vec<PolicyFinding> {
     let set = &facts.policies;
     let policies = set.by_name();
@@ -52,15 +50,14 @@ pub fn findings_within(facts: &Facts, now: Timestamp, looks: &Looks) -> Vec<Poli
     all
 }
 
-/// A policy with what was worked out about it.
+/// A policy with its bound places and coverage.
 struct Looked<'a> {
     policy: &'a Policy,
     places: BTreeSet<Place>,
-    /// What its bindings match, observed ones among them.
+    /// The coverage of all bindings, including those in observe mode.
     matches: Coverage,
-    /// What its enforced bindings match.
     gates: Coverage,
-    /// Worked out where it is compared with another.
+    /// Computed lazily, when the policy is first compared with another.
     side: OnceCell<Side<'a>>,
 }
 
@@ -94,7 +91,8 @@ fn protects_nothing(policy: &Policy, actions: &Actions) -> Option<PolicyFinding>
             (t!(analysis.protects_nothing, scope = template.scope), t!(analysis.protects_nothing_advice));
         return Some(PolicyFinding::new(PolicyFlaw::ProtectsNothing, policy, says, advice.to_owned()));
     }
-    // "Every action in production" doesn't claim to protect deleting a project. Naming that action does.
+    // Only report excluded actions that the policy lists explicitly. "Every action in production" isn't expected to
+    // cover deleting a project.
     let is_useless = template.can_never_apply(actions);
     let excluded = actions.all().filter(|definition| {
         (is_useless || template.actions.contains(&definition.action))
@@ -111,7 +109,7 @@ fn protects_nothing(policy: &Policy, actions: &Actions) -> Option<PolicyFinding>
 
 fn never_active(one: &Looked, space: &Space, facts: &Facts) -> Option<PolicyFinding> {
     let template = &one.policy.template;
-    // The organization gets projects, environments and clusters later, and they are covered then.
+    // An organization-wide binding also covers projects, environments and clusters that are added later.
     let later = one.places.contains(&Place::Organization);
     let active = later || one.places.is_empty() || space.first(&one.matches).is_some();
     if active || template.can_never_apply(facts.directory.actions()) {
@@ -136,7 +134,7 @@ fn never_active(one: &Looked, space: &Space, facts: &Facts) -> Option<PolicyFind
     Some(PolicyFinding::new(PolicyFlaw::NeverActive, one.policy, says, advice.to_owned()))
 }
 
-/// What conditions ask of a target: "an environment named production and labelled tier: critical".
+/// Describes the target that the conditions require: "an environment named production and labelled tier: critical".
 fn required(conditions: &Conditions) -> String {
     let names = conditions.environments.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
     let labels = conditions.labels.texts().join(", ");
@@ -147,7 +145,7 @@ fn required(conditions: &Conditions) -> String {
     }
 }
 
-/// The labels of environments and clusters, by the keys that conditions compare, each as it is written: "tier: critical".
+/// Maps each normalized label of an environment or cluster to its original spelling: "tier: critical".
 fn known_labels(directory: &Directory) -> BTreeMap<(String, String), String> {
     let environments = directory.environments().map(|environment| Place::Environment(environment.id));
     let places = environments.chain(directory.clusters().map(|cluster| Place::Cluster(cluster.id)));
@@ -155,7 +153,7 @@ fn known_labels(directory: &Directory) -> BTreeMap<(String, String), String> {
     labels.map(|(label, value)| ((key(label), key(value)), format!("{label}: {value}"))).collect()
 }
 
-/// Labels of which nothing has one of the values that the policy asks for.
+/// Reports each required label for which no environment or cluster has any of the accepted values.
 fn unknown_labels(policy: &Policy, known: &BTreeMap<(String, String), String>) -> Vec<PolicyFinding> {
     let finding = |(label, values): (&str, &BTreeSet<String>)| {
         let written: Vec<String> = values.iter().map(|value| format!("{label}: {value}")).collect();
@@ -174,7 +172,7 @@ fn unknown_labels(policy: &Policy, known: &BTreeMap<(String, String), String>) -
     policy.template.conditions.labels.iter().filter_map(finding).collect()
 }
 
-/// The names of environments and those that clusters have as environments, by the key that conditions compare.
+/// Maps each normalized environment name to its original spelling. Includes the `environment` field of clusters.
 fn environment_names(directory: &Directory) -> BTreeMap<String, &str> {
     let labels = directory.clusters().filter_map(|cluster| cluster.environment.as_deref());
     let names = directory.environments().map(|environment| environment.name.as_str()).chain(labels);
@@ -183,10 +181,10 @@ fn environment_names(directory: &Directory) -> BTreeMap<String, &str> {
 
 fn unknown_environments(policy: &Policy, known: &BTreeMap<String, &str>, directory: &Directory) -> Vec<PolicyFinding> {
     let names = policy.template.conditions.environments.iter().filter(|name| !known.contains_key(&key(name)));
-    // A policy of the whole organization can be there before its first environment for production.
+    // An organization-wide policy can name production before any production environment exists.
     let ahead = |name: &&String| policy.template.scope == Scope::Organization && same(name, PRODUCTION);
     let finding = |name: &String| {
-        // Pipelines can use other names of an environment, conditions can't.
+        // Pipelines can use an environment's aliases, but conditions can't.
         let is_named = |found: &&Environment| directory.is_named(Place::Environment(found.id), name);
         let aliased = directory.environments().find(is_named).map(|found| found.name.as_str());
         let meant = aliased.or_else(|| nearest(name, known.values().copied()));
@@ -212,8 +210,8 @@ fn unbound(one: &Looked) -> Option<PolicyFinding> {
     })
 }
 
-/// Whether another policy makes this one needless. Of several that do the same, the first by name is
-/// the one to keep, and every other one is told of it.
+/// Checks whether another policy duplicates or shadows the one at `index`. Among equivalent policies, all but the first
+/// by name are reported.
 fn superfluous(index: usize, all: &[Looked], space: &Space, facts: &Facts, looks: &Looks) -> Option<PolicyFinding> {
     let one = &all[index];
     if let Some(twin) = all[..index].iter().find(|other| alike(&one.policy.template, &other.policy.template)) {
@@ -242,8 +240,8 @@ fn superfluous(index: usize, all: &[Looked], space: &Space, facts: &Facts, looks
     Some(finding.with(shadow.policy))
 }
 
-/// Whether `shadow` gates everything that `one` gates, and lets nothing through there that `one`
-/// would stop. A policy that nobody can satisfy shadows nothing: it will be mended first.
+/// Whether `shadow` covers every request that `shadowed` enforces, and is at least as strict on them. An unsatisfiable
+/// policy shadows nothing, because it's going to be fixed.
 fn shadows(shadow: &Looked, one: &Looked, space: &Space, facts: &Facts, looks: &Looks) -> bool {
     let reason = |looked: &Looked| looked.policy.template.conditions.require_reason;
     let step_up = |looked: &Looked| looked.policy.template.require_step_up;
@@ -263,8 +261,8 @@ fn shadows(shadow: &Looked, one: &Looked, space: &Space, facts: &Facts, looks: &
         })
 }
 
-/// Whether conditions hold for each target for which the others do, also once other targets have these labels. Where
-/// neither asks for labels, only what is there counts.
+/// Whether `conditions` hold for every target that `others` hold for, even if targets are relabelled later. Returns
+/// true if neither requires labels, because then only existing targets count.
 fn holds_wherever(conditions: &Conditions, others: &Conditions) -> bool {
     let (names, other_names) = (conditions.environment_keys(), others.environment_keys());
     (conditions.labels.is_empty() && others.labels.is_empty())

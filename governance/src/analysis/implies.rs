@@ -1,30 +1,28 @@
-//! Whether every set of approvers that satisfies one policy satisfies another, whoever asks.
+//! Checks whether every set of approvers that satisfies one policy ("strong") also satisfies another ("weak").
 //!
-//! By the present membership, and for every requester: a member who may ask for the action, or a
-//! newcomer who may approve nothing yet. Exact, because satisfaction is monotone: it is enough to look at the largest
-//! sets of approvers that break one constraint of the weak policy, let everyone in them approve for
-//! free, and ask how many further approvals the strong policy needs ([`smallest`]).
+//! The check uses the current members and covers every requester: any member who can request the action, and a new
+//! member who can't approve yet. It's exact because satisfaction is monotone, so only the maximal sets of approvers
+//! that violate a constraint of the weak policy matter. For each set, its members approve at no cost ("free"), and a
+//! search finds how many extra approvals the strong policy still needs ([`smallest`]).
 //!
-//! - `minApprovals` c is broken by everyone outside the weak policy's eligible members, and c-1 of
-//!   those inside.
-//! - A required member, team or role is broken by everyone but its holders.
-//! - `minDistinctTeams` d is broken, by König's theorem, exactly where x teams and y members with
-//!   x + y < d touch every membership of the approvers: so for each choice of x teams everyone all
-//!   of whose teams are among them is free, and d-1-x others may approve.
+//! - `minApprovals` c is violated by all members who aren't eligible for the weak policy, plus c-1 who are.
+//! - A required member, team or role is violated by all members who don't meet that requirement.
+//! - By König's theorem, `minDistinctTeams` d is violated exactly if x teams and y members with x + y < d cover all of
+//!   the approvers' memberships. So for each choice of x teams, members who belong only to those teams are free, and
+//!   d-1-x others can approve.
 //!
-//! The requester matters in one case only. If the strong policy bars the requester, an approval by
-//! them counts for it in no case, so what holds for a newcomer holds for everyone; and if both let
-//! the requester approve, neither looks at them. If only the strong one does, the requester is one
-//! approver more that the weak one does not count: each budget above grows by one, and the requester
-//! is that one. Where that one must be somebody who may not ask, each kind of member who may is tried
-//! in turn; members of the same teams and roles are one kind, but for those who are required by name.
+//! The requester matters only if the strong policy allows self-approval and the weak one doesn't. If the strong policy
+//! forbids it, the result for a new member holds for every requester. If both allow it, neither depends on the
+//! requester. In the remaining case the requester is an extra approver whom the weak policy doesn't count, so each
+//! limit above grows by one. If no extra approver that the search found can open the request, each class of possible
+//! requesters is tried in turn. Members with the same teams and roles form one class, unless they're required by name.
 //!
 //! # Complexity
 //!
-//! One [`few_enough`] for each constraint that is not settled by comparing the two policies' fields,
-//! and for distinct teams one for each choice of up to d-1 teams that cannot be ruled out by
-//! counting. All of it is paid from the caller's [`Looks`]; where they are spent the answer is
-//! [`Implied::Undecided`]: nothing is ever called implied that is not proven.
+//! The check calls [`few_enough`] once per constraint that comparing the policies' fields doesn't settle. For distinct
+//! teams, it's called once per choice of up to d-1 teams that counting can't rule out. All work is charged to the
+//! caller's [`Looks`]. If that budget runs out, the result is [`Implication::Undecided`], so an implication is never
+//! reported without proof.
 
 use super::teams::Teams;
 use crate::action::Action;
@@ -37,17 +35,16 @@ use std::collections::BTreeSet;
 
 type Members = BTreeSet<MemberId>;
 
-/// A policy, and what every comparison with it needs.
+/// A policy with the precomputed data that comparisons need.
 #[derive(Clone, Debug)]
 pub(super) struct Side<'a> {
     policy: &'a Policy,
     eligible: Members,
-    /// A small set that satisfies it; `None` where no set does.
+    /// A small set of approvers that satisfies the policy. `None` if the policy is unsatisfiable.
     pub(super) easiest: Option<Members>,
 }
 
 impl<'a> Side<'a> {
-    /// Works it out by the present membership.
     pub(super) fn new(policy: &'a Policy, roster: &Roster, looks: &Looks) -> Self {
         let eligible: Members = eligible(policy, None, roster).map(|(member, _)| member.id).collect();
         let easiest = smallest_within(&[policy], &BTreeSet::new(), &eligible, None, roster, looks);
@@ -58,13 +55,13 @@ impl<'a> Side<'a> {
         !self.policy.template.requester_can_approve
     }
 
-    /// The fewest of these approvals that satisfy it as well.
+    /// Returns the smallest subset of `approvals` that still satisfies the policy.
     pub(super) fn fewest_of(&self, approvals: Members, roster: &Roster, looks: &Looks) -> Members {
         let fewest = smallest_within(&[self.policy], &BTreeSet::new(), &approvals, None, roster, looks);
         fewest.map_or(approvals, |fewest| fewest.members)
     }
 
-    /// What approvals leave open, in words.
+    /// Describes the approvals that are still missing.
     pub(super) fn missing(&self, approvals: &Members, requester: Option<MemberId>, roster: &Roster) -> String {
         let verdict = evaluate(self.policy, approvals.iter().copied(), requester, roster);
         verdict.needs(self.policy, roster).unwrap_or_default()
@@ -75,12 +72,12 @@ impl<'a> Side<'a> {
     }
 }
 
-/// Whether one policy implies another.
+/// The result of checking whether one policy implies another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Implied {
     Always,
     Unless(Counterexample),
-    /// Neither was proven within the bounds.
+    /// The search budget ran out before a proof or a counterexample was found.
     Undecided,
 }
 
@@ -88,7 +85,7 @@ pub(super) enum Implied {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Counterexample {
     pub(super) approvals: Members,
-    /// Who must have asked; `None` for anyone who is not among the approvals.
+    /// The required requester. `None` means anyone except the approvers.
     pub(super) requester: Option<MemberId>,
 }
 
@@ -113,8 +110,8 @@ struct Search<'s, 'a> {
     action: Action,
     roster: &'s Roster,
     looks: &'s Looks,
-    /// 1 where only the strong policy lets the requester approve, and somebody who may approve for it
-    /// may ask.
+    /// The number of extra approvals that the requester can add. 1 if only the strong policy allows self-approval and
+    /// one of its eligible approvers can open the request, otherwise 0.
     lenient: usize,
     undecided: bool,
 }
@@ -124,7 +121,7 @@ impl Search<'_, '_> {
         self.roster.may_ask_for(id, self.action)
     }
 
-    /// Looks at one set that satisfies the strong policy: the quick way for most pairs.
+    /// Tests whether one set that satisfies the strong policy is a counterexample. This fast path settles most pairs.
     fn refuted_by(&self, approvals: &Members) -> Option<Counterexample> {
         let anyone = std::iter::once(None);
         let one_of_them = approvals.iter().copied().filter(|id| self.lenient > 0 && self.may_ask(*id)).map(Some);
@@ -134,7 +131,7 @@ impl Search<'_, '_> {
         Some(Counterexample { approvals: approvals.clone(), requester })
     }
 
-    /// Looks at each constraint of the weak policy that the fields of the strong one do not settle.
+    /// Tries to violate each constraint of the weak policy that the strong policy's fields don't already guarantee.
     fn refutation(&mut self) -> Option<Counterexample> {
         let (strong, weak) = (&self.strong.policy.template.quorum, &self.weak.policy.template.quorum);
         let inside = self.strong.eligible.is_subset(&self.weak.eligible);
@@ -178,8 +175,8 @@ impl Search<'_, '_> {
         None
     }
 
-    /// Whether the strong policy is satisfied by `free` and at most `most` others; one more where
-    /// that one is the requester.
+    /// Returns a counterexample if `free` plus at most `max_extra` other members satisfy the strong policy. A requester
+    /// who can self-approve doesn't count toward `max_extra`.
     fn broken(&mut self, free: Members, most: usize) -> Option<Counterexample> {
         let budget = most + self.lenient;
         if self.needs_at_least(&free) > budget {
@@ -215,7 +212,7 @@ impl Search<'_, '_> {
         None
     }
 
-    /// At most `most` of `others` who satisfy the strong policy together with `free`.
+    /// Finds at most `max_extra` members of `others` who satisfy the strong policy together with `free`.
     fn enough(&mut self, free: &Members, others: &Members, most: usize) -> Option<Members> {
         let free: BTreeSet<Approval> = free.iter().copied().map(Approval::from).collect();
         match few_enough(&[self.strong.policy], &free, others, most, None, self.roster, self.looks) {
@@ -228,7 +225,7 @@ impl Search<'_, '_> {
         }
     }
 
-    /// A bound from below, by counting alone.
+    /// Returns a cheap lower bound on the approvals that the strong policy needs in addition to `free`.
     fn needs_at_least(&self, free: &Members) -> usize {
         let quorum = &self.strong.policy.template.quorum;
         let users = quorum.required_user_ids.difference(free).count();
@@ -242,7 +239,7 @@ impl Search<'_, '_> {
         count.max(users).max(teams.chain(roles).max().unwrap_or(0))
     }
 
-    /// Whether the strong policy can be satisfied by approvers who stand for fewer teams.
+    /// Searches for approvers who satisfy the strong policy but represent fewer than `min_teams` distinct teams.
     fn too_few_teams(&mut self, different: usize) -> Option<Counterexample> {
         let shared = self.strong.eligible.intersection(&self.weak.eligible);
         let teams = Teams::of(shared.filter_map(|id| self.roster.member(*id)));
@@ -252,7 +249,7 @@ impl Search<'_, '_> {
         for size in 0..different.min(teams.count() + 1) {
             let most = different - 1 - size;
             let mut chooser = teams.choose(size);
-            // Fewer than so many freed leave too many approvals open.
+            // With fewer free members, the strong policy can't reach its number of approvals.
             let least = wanted.saturating_sub(most + self.lenient + always.len());
             while let Some(chosen) = chooser.next(least, self.looks) {
                 self.looks.take(teams.memberships(&chosen));
@@ -263,7 +260,7 @@ impl Search<'_, '_> {
                         return found;
                     }
                 }
-                // Where one search was cut short the next would be, too.
+                // If one search ran out of budget, the next would too.
                 if self.undecided {
                     return None;
                 }

@@ -1,25 +1,24 @@
-//! What conditions mention of targets: the names of their environments, and labels. Policies tell targets apart by
-//! nothing else besides the places at which they stand.
+//! The environment names and labels that policy conditions mention. Apart from their bindings, policies can only
+//! distinguish targets by these terms.
 
 use crate::labels::{Labels, LabelsAt};
 use crate::names::key;
 use crate::policy::Conditions;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The names and labels that some conditions mention, by their keys.
+/// The normalized environment names and labels that a set of conditions mentions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Mentioned {
-    /// Names of environments.
+    /// The mentioned environment names.
     pub(super) names: BTreeSet<String>,
-    /// The values of each label.
+    /// The mentioned values of each label.
     labels: BTreeMap<String, BTreeSet<String>>,
 }
 
-/// The name of an environment, or any other one, and its labels.
+/// An environment's name and labels. `None` stands for any name that isn't mentioned.
 pub(super) type Kind = (Option<String>, Labels);
 
 impl Mentioned {
-    /// What these conditions mention.
     pub(super) fn by<'t>(all: impl IntoIterator<Item = &'t Conditions>) -> Self {
         let mut mentioned = Self::default();
         for conditions in all {
@@ -31,12 +30,13 @@ impl Mentioned {
         mentioned
     }
 
-    /// A name, if it is mentioned.
+    /// Returns the normalized name if the conditions mention it.
     pub(super) fn name(&self, name: Option<&str>) -> Option<String> {
         name.map(key).filter(|name| self.names.contains(name))
     }
 
-    /// The value of each label that is mentioned, if a target has it. A value that isn't mentioned is empty.
+    /// Returns the target's value for each mentioned label: `None` if the target lacks the label, and an empty string
+    /// if the value isn't mentioned.
     pub(super) fn labels(&self, labels: &LabelsAt<'_>) -> Vec<Option<String>> {
         let value_of = |(label, values): (&String, &BTreeSet<String>)| {
             let value = key(labels.value(label)?);
@@ -45,11 +45,11 @@ impl Mentioned {
         self.labels.iter().map(value_of).collect()
     }
 
-    /// Kinds of environments with labels by which two conditions can be told apart. Wherever one of them could hold and
-    /// the other not, or both, one of these kinds shows it. None where neither mentions labels.
+    /// Returns enough environment classes to show every way in which two conditions can agree or differ. The result is
+    /// empty if neither mentions labels.
     ///
-    /// Conditions are joined with AND, so it is enough to start from what one of them asks for, or both do, and to try
-    /// everything that is mentioned for one name or label at a time.
+    /// Conditions are joined with AND. So it's enough to start from a class that meets one or both of them, and to vary
+    /// one name or label at a time.
     pub(super) fn labelled(one: &Conditions, other: &Conditions) -> BTreeSet<Kind> {
         let all = Self::by([one, other]);
         let mut kinds = BTreeSet::new();
@@ -73,13 +73,13 @@ impl Mentioned {
         kinds
     }
 
-    /// The first kind of environment that has one of all that is mentioned.
+    /// Returns the class with the first mentioned name and the first mentioned value of each label.
     fn first(&self) -> Kind {
         let first = |(label, values): (&String, &BTreeSet<String>)| Some((label.clone(), values.first()?.clone()));
         (self.names.first().cloned(), self.labels.iter().filter_map(first).collect())
     }
 
-    /// What suits both, where both mention it.
+    /// Returns the terms that meet both sides. A name or label that only one side constrains keeps that side's values.
     fn and(&self, other: &Self) -> Self {
         let both = |one: &BTreeSet<String>, other: &BTreeSet<String>| match (one.is_empty(), other.is_empty()) {
             (true, _) => other.clone(),

@@ -1,16 +1,15 @@
-//! What policies do over every request of a year: found by exhaustive evaluation with the
-//! evaluator's own parts, never by rules of thumb.
+//! Policy analysis over every request that could be opened within a year. The analysis is exhaustive and reuses the
+//! evaluator's own functions instead of heuristics.
 //!
-//! | module | what it decides |
+//! | module | purpose |
 //! |---|---|
-//! | [`space`] | the finite space: moments × targets × actions |
-//! | [`coverage`] | what a bound template matches in it |
-//! | `implies` | whether satisfying one policy always satisfies another |
-//! | [`compare`](mod@compare) | whether an edit is weaker or stronger, with an example |
-//! | [`findings`](mod@findings) | what is wrong with a set of policies |
+//! | [`space`] | the finite request space: moments × targets × actions |
+//! | [`coverage`] | the part of the space that a bound template matches |
+//! | `implies` | checks whether satisfying one policy always satisfies another |
+//! | [`compare`](mod@compare) | checks whether an edit is weaker or stronger, with an example |
+//! | [`findings`](mod@findings) | finds problems in a set of policies |
 //!
-//! Shadowing is looked for policy by policy: that several together leave nothing to another one is
-//! not told.
+//! Shadowing is checked pairwise. A policy that only several others shadow together isn't reported.
 
 mod bits;
 pub mod compare;

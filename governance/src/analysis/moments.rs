@@ -1,23 +1,21 @@
-//! The moments that policies can tell apart: the distinct local weekdays and hours of a year, in
-//! all the zones that matter at once.
+//! The times that policies can distinguish: each combination of local weekday and hour, across all relevant time zones,
+//! that occurs within a year.
 
 use crate::Timestamp;
 use crate::zone::Tz;
 use chrono::{Datelike, Offset, TimeDelta, TimeZone, Timelike};
 use std::collections::BTreeSet;
 
-/// How far the space reaches. A year holds every change of the clocks that is known of.
+/// The length of the analyzed period. A year includes every known clock change.
 const DAYS: i64 = 366;
-/// Zones differ from UTC by multiples of it.
+/// UTC offsets are multiples of this step.
 const STEP: i64 = 15;
 
-/// For every vector of local weekdays and hours in `zones` that occurs within 366 days from the
-/// hour after `now`, the first instant at which it does, on a grid of 15 minutes. Without zones
-/// every moment is alike, and `now` stands for them.
+/// Returns the first instant of each combination of local weekdays and hours in `zones`. Searches 366 days from the
+/// next full hour after `now`, in steps of 15 minutes. Returns only `now` if `zones` is empty.
 ///
-/// Only days whose combination of offsets was not seen before are looked at in detail, so this
-/// takes about 800 look-ups of an offset for each zone. A zone changes its clocks at most once
-/// within 24 hours.
+/// A day is scanned only if its weekday and UTC offsets form a new combination, or if a clock changes. That takes about
+/// 800 offset lookups per zone. Assumes that a zone changes its clocks at most once in 24 hours.
 pub(super) fn moments(zones: &[Tz], now: Timestamp) -> Vec<Timestamp> {
     if zones.is_empty() {
         return vec![now];
@@ -73,9 +71,9 @@ mod tests {
 
     #[test]
     fn two_zones_whose_distance_changes_have_more() {
-        // Istanbul stays at UTC+3; New York is 8 hours away in winter and 7 in summer.
+        // Istanbul stays at UTC+3. New York is 8 hours behind it in winter and 7 in summer.
         assert_eq!(count(&[Tz::Europe__Istanbul, Tz::America__New_York]), 2 * 168);
-        // Half an hour off: each hour of one falls into two of the other.
+        // With a half-hour offset, each hour of one zone overlaps two hours of the other.
         assert_eq!(count(&[Tz::UTC, Tz::Asia__Kolkata]), 2 * 168);
     }
 

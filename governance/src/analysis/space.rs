@@ -1,11 +1,11 @@
-//! The finite space in which policies are compared: moments × targets × actions.
+//! The finite request space in which policies are compared: moments × targets × actions.
 //!
-//! A policy sees of a request its action, where its target stands, the name of its environment, its
-//! labels, and the local weekday and hour. So a few thousand points stand for every request of a year, and
-//! what is found on them is found by exhaustion. Every point is a request that could be asked for.
+//! Whether a policy matches depends only on a request's action, its target's places, environment name and labels, and
+//! the local weekday and hour. A few thousand points therefore represent every request in a year, and can be searched
+//! exhaustively. Every point is a valid request.
 //!
-//! An organization can have hundreds of own actions. Which targets suit an action depends on their kinds alone, so actions
-//! are looked at by kind, and each of them only where it matters which one it is.
+//! An organization can have hundreds of custom actions. An action's valid targets depend only on its target kinds, so
+//! actions with the same kinds are processed as a group where possible.
 
 use super::bits::Bits;
 use super::coverage::Coverage;
@@ -20,7 +20,7 @@ use crate::resources::{Directory, Scope, Target};
 use crate::zone::Tz;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A point of the space, and every request that the policies at hand cannot tell from it.
+/// A point in the request space. It represents all requests that the analyzed policies can't distinguish from it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cell {
     pub at: Timestamp,
@@ -28,23 +28,22 @@ pub struct Cell {
     pub action: Action,
 }
 
-/// The space that some policies need to be told apart.
+/// A request space with enough points to distinguish a given set of policies.
 #[derive(Clone, Debug)]
 pub struct Space<'a> {
     pub(super) directory: &'a Directory,
     pub(super) organization_zone: Tz,
     pub(super) moments: Vec<Timestamp>,
     pub(super) targets: Vec<Target>,
-    /// In their order.
+    /// In the order of the organization's catalogue.
     pub(super) actions: Vec<Action>,
     pub(super) kinds: Vec<Kind>,
-    /// The actions by the permissions that asking for them needs.
+    /// The actions, grouped by the permissions needed to request them.
     pub(super) askers: BTreeMap<&'static [Permission], Bits>,
-    /// The targets that stand at each place.
     pub(super) stands: BTreeMap<Place, Bits>,
 }
 
-/// The actions that can have the same kinds of target, and the targets that suit them.
+/// Actions that have the same target kinds, and the targets that are valid for them.
 #[derive(Clone, Debug)]
 pub(super) struct Kind {
     pub actions: Bits,
@@ -52,8 +51,8 @@ pub(super) struct Kind {
 }
 
 impl<'a> Space<'a> {
-    /// The space for these templates at these places: a year from `now`, and every target of the
-    /// directory that suits the action by [`Directory::check`].
+    /// Builds the space for these templates and places. It spans one year from `now`, and every target that
+    /// [`Directory::check`] accepts for an action.
     pub fn new<'t>(
         templates: impl Iterator<Item = &'t Template> + Clone,
         places: &BTreeSet<Place>,
@@ -70,7 +69,7 @@ impl<'a> Space<'a> {
         let each = |holds: &dyn Fn(&Target) -> bool| Bits::of(targets.len(), |target| holds(&targets[target]));
         let known: Vec<&Definition> = directory.actions().all().collect();
         let actions = |holds: &dyn Fn(&Definition) -> bool| Bits::of(known.len(), |action| holds(known[action]));
-        // One action of each kind stands for all of them.
+        // One action represents each group.
         let kinds: BTreeMap<&[Scope], Action> =
             known.iter().map(|definition| (&*definition.targets, definition.action)).collect();
         let kind = |(kinds, action): (&[Scope], Action)| Kind {
@@ -92,8 +91,7 @@ impl<'a> Space<'a> {
         }
     }
 
-    /// The points that a coverage holds: by action in their order, then targets, then moments
-    /// in their order.
+    /// Returns the points in a coverage, ordered by action, then target, then moment.
     pub fn cells(&self, coverage: &Coverage) -> impl Iterator<Item = Cell> {
         coverage.actions.iter().flat_map(move |action| {
             let kind = self.kinds.iter().find(|kind| kind.actions.holds(action));
@@ -105,7 +103,7 @@ impl<'a> Space<'a> {
         })
     }
 
-    /// The point of an action, a target and a moment, by their numbers.
+    /// Returns the point with these action, target and moment indexes.
     pub(super) fn cell(&self, action: usize, target: usize, at: usize) -> Cell {
         Cell { at: self.moments[at], target: self.targets[target], action: self.actions[action] }
     }

@@ -1,4 +1,4 @@
-//! The targets that policies can tell apart.
+//! The targets that policies can distinguish.
 
 use super::mentioned::Mentioned;
 use crate::ids::{ClusterId, EnvironmentId, ProjectId};
@@ -8,11 +8,10 @@ use crate::resources::{Cluster, Directory, Environment, Project, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// Every target that can be asked for, but of those that stand at the same of these places, have the
-/// same of what is mentioned of names and labels, and suit the same actions, only the first one.
+/// Returns one target from each class of equivalent targets. Targets are equivalent if they're within the same
+/// `places`, have the same mentioned names and labels, and are valid for the same actions.
 ///
-/// A target can name more than one resource: a cluster within a project, or an environment that no
-/// cluster hosts on a cluster.
+/// A target can combine resources: a project with a cluster, or an unhosted environment with a cluster.
 pub(super) fn targets(directory: &Directory, places: &BTreeSet<Place>, mentioned: &Mentioned) -> Vec<Target> {
     let at = |place: Place| places.contains(&place).then_some(place);
     let labels = |target: &Target| mentioned.labels(&directory.labels_at(target));
@@ -53,12 +52,12 @@ fn firsts<'a, T, K: Ord>(things: impl Iterator<Item = &'a T>, key: impl Fn(&T) -
     things.filter(|thing| seen.insert(key(thing))).collect()
 }
 
-/// The directory and, after everything that is there, one more project with an environment of each
-/// name that two conditions mention on one more cluster, and a cluster with each name as its own: what
-/// a policy could meet that is not there yet. Where they mention labels, the project has environments
-/// of every kind by which the two can be told apart.
+/// Adds hypothetical resources that two sets of conditions could apply to later. They sort after the real ones.
+///
+/// Adds one project and one cluster that hosts its environments, plus an environment and a cluster for each mentioned
+/// name. If the conditions mention labels, also adds an environment for each class that can distinguish them.
 pub(super) fn extended(directory: &Directory, one: &Conditions, other: &Conditions) -> Directory {
-    // The last ids there are, so that these come after the real ones.
+    // Use the highest ids, so that these resources sort after the real ones.
     let id = |number: usize| Uuid::from_u128(u128::MAX - number as u128);
     let (project, host) = (ProjectId(id(0)), ClusterId(id(0)));
     let cluster = |number: usize, name: Option<&String>| Cluster {
@@ -75,7 +74,7 @@ pub(super) fn extended(directory: &Directory, one: &Conditions, other: &Conditio
 
     let names = Mentioned::by([one, other]).names;
     let unlabelled = names.iter().cloned().map(Some).chain([None]).map(|name| (name, Labels::new()));
-    // Those without labels come first, since larger numbers are smaller ids.
+    // Unlabelled environments sort first, because a larger number gives a smaller id.
     for (number, (name, labels)) in Mentioned::labelled(one, other).into_iter().chain(unlabelled).enumerate() {
         let environment = Environment {
             id: EnvironmentId(id(number)),

@@ -1,13 +1,13 @@
-//! Who is freed by a choice of teams: the members all of whose teams are among them.
+//! Enumerates combinations of teams, and finds the members who belong only to the chosen teams.
 
 use crate::evaluation::Looks;
 use crate::ids::{MemberId, TeamId};
 use crate::people::Member;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Some members by their teams.
+/// Members grouped by team.
 pub(super) struct Teams<'a> {
-    /// The largest first: they free the most, and bound what the rest can free.
+    /// Sorted by size, largest first, so that each team's size is an upper bound for the teams after it.
     teams: Vec<(TeamId, Vec<&'a Member>)>,
     pub(super) teamless: Vec<MemberId>,
 }
@@ -28,24 +28,24 @@ impl<'a> Teams<'a> {
         Self { teams, teamless }
     }
 
-    /// How many teams have members.
+    /// Returns the number of teams that have members.
     pub(super) fn count(&self) -> usize {
         self.teams.len()
     }
 
-    /// How many memberships these teams have together.
+    /// Returns the total number of memberships in the teams at these indexes.
     pub(super) fn memberships(&self, chosen: &[usize]) -> usize {
         chosen.iter().map(|place| self.teams[*place].1.len()).sum()
     }
 
-    /// Chooses so many of the teams, every combination once.
+    /// Enumerates every combination of `size` teams.
     pub(super) fn choose(&self, size: usize) -> Chooser {
         let sizes: Vec<usize> = self.teams.iter().map(|(_, members)| members.len()).collect();
         Chooser { places: (size <= sizes.len()).then(|| (0..size).collect()), sizes }
     }
 
-    /// The members all of whose teams are chosen, but for the teamless. `None` where a smaller choice
-    /// frees the same: then this one has nothing to add.
+    /// Returns the members who belong only to the chosen teams, excluding members without a team. Returns `None` if a
+    /// smaller combination yields the same members.
     pub(super) fn within(&self, chosen: &[usize]) -> Option<BTreeSet<MemberId>> {
         let teams: BTreeSet<TeamId> = chosen.iter().map(|place| self.teams[*place].0).collect();
         let members = chosen.iter().flat_map(|place| &self.teams[*place].1);
@@ -55,17 +55,17 @@ impl<'a> Teams<'a> {
     }
 }
 
-/// Combinations of teams, as their places.
+/// An enumeration of team combinations, each given as a list of team indexes.
 pub(super) struct Chooser {
-    /// From the largest.
+    /// The team sizes, in descending order.
     sizes: Vec<usize>,
-    /// The next choice, growing; `None` when there is no further one.
+    /// The next combination as ascending indexes, or `None` after the last one.
     places: Option<Vec<usize>>,
 }
 
 impl Chooser {
-    /// The next choice whose teams have at least `least` memberships together; none, too, where no
-    /// look is left.
+    /// Returns the next combination with at least `min_memberships` memberships in total. Returns `None` at the end, or
+    /// when the budget runs out.
     pub(super) fn next(&mut self, least: usize, looks: &Looks) -> Option<Vec<usize>> {
         while let Some(places) = self.places.take().filter(|_| !looks.spent()) {
             looks.take(places.len() + 1);
@@ -78,9 +78,8 @@ impl Chooser {
         None
     }
 
-    /// The choice after this one. Teams stand from the largest, so where this one is too small, and
-    /// its last places stand next to each other, no later choice that differs in these alone is
-    /// large enough.
+    /// Returns the combination after `indexes`. If `indexes` is too small, skips the combinations that differ only in
+    /// its trailing run of consecutive indexes. Teams are sorted by descending size, so those are too small as well.
     fn after(&self, mut places: Vec<usize>, enough: bool) -> Option<Vec<usize>> {
         let size = places.len();
         let mut at = size;

@@ -1,4 +1,4 @@
-//! Why somebody hears of a request, in a line: "You can approve this: Deploys needs 1 more from SRE".
+//! Explains in one line why a member was notified: "You can approve this: Deploys needs 1 more from SRE".
 
 use crate::Timestamp;
 use crate::evaluation::Missing;
@@ -9,8 +9,8 @@ use crate::policy::quorum::a;
 use crate::policy::{Approval, Policy};
 use crate::request::{Request, StateName, Verdict};
 
-/// Why a member gets a notification of this kind, by the request as it is at `now`. `handled` says that nothing is expected
-/// of them any more. `None` where the notification itself begins with "Your request".
+/// Explains why a member gets a notification of this kind, based on the request's state at `now`. `handled` means that
+/// the member no longer needs to act. Returns `None` if the notification already starts with "Your request".
 pub fn why_notified(
     request: &Request,
     member: MemberId,
@@ -53,7 +53,8 @@ pub fn why_notified(
     Some(says.to_owned())
 }
 
-/// What a policy still needs that an approval can give, with its name. What only some can give comes before a number.
+/// Describes an unmet requirement that this approval would help meet, with the policy's name. Prefers a required
+/// member, team or role over a count.
 fn need(request: &Request, approval: Approval, roster: &Roster) -> Option<String> {
     let person = roster.active(approval.of)?;
     let whose = if approval.is_delegated() {
@@ -70,7 +71,8 @@ fn need(request: &Request, approval: Approval, roster: &Roster) -> Option<String
     Some(t!(notifications.need, policy = policy.template.name, missing = more(missing, policy, person, &whose, roster)))
 }
 
-/// How many others can give what is missing, roughly; `None` where this member can't.
+/// Ranks a requirement by roughly how many members can meet it, fewest first. Returns `None` if this member can't help
+/// meet it.
 fn breadth(missing: Missing, member: &Member) -> Option<u8> {
     match missing {
         Missing::User(id) => (id == member.id).then_some(0),
@@ -80,8 +82,8 @@ fn breadth(missing: Missing, member: &Member) -> Option<u8> {
     }
 }
 
-/// What is missing, to follow "needs", as somebody reads it who can give it for a member: "1 more from SRE". `whose` is the
-/// member's approval, in words.
+/// Describes a missing requirement as a phrase that follows "needs": "1 more from SRE". `approval_text` is used if only
+/// this member's approval can meet it.
 fn more(missing: Missing, policy: &Policy, member: &Member, whose: &str, roster: &Roster) -> String {
     match missing {
         Missing::User(_) => whose.to_owned(),

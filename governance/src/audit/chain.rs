@@ -1,4 +1,4 @@
-//! The chain of one organization, followed from a known place.
+//! Verifies one organization's hash chain, starting from a known position.
 
 use super::checkpoint::Checkpoint;
 use super::entry::SealedEntry;
@@ -9,59 +9,55 @@ use super::naming;
 use crate::ids::OrganizationId;
 use std::collections::VecDeque;
 
-/// How many rows are looked at, at most, to name what is wrong.
+/// The maximum number of rows examined to diagnose a fault.
 pub const LOOK_AHEAD: usize = 64;
 
-/// An event with the hash that is stored with it.
+/// An event and its stored chain hash.
 pub type Row = (SealedEntry, Hash);
 
-/// A place in the log of an organization up to which everything fits.
-// INVARIANT: `hash` is h(sequence), reached over entries that follow from each other.
+/// A position in an organization's log, up to which all hashes have been verified.
+// INVARIANT: `hash` is h(sequence), computed over consecutive entries.
 #[derive(Clone, Debug)]
 pub struct Chain {
     organization: OrganizationId,
     sequence: u64,
     hash: Hash,
-    /// Up to where a checkpoint, or whoever resumed here, vouches for the chain.
+    /// The sequence number of the last verified checkpoint, or of the starting position.
     vouched: u64,
-    /// How many events right before this place were known by their digest alone.
+    /// The number of events just before this position for which only the digest was available.
     unseen: u64,
-    /// The hashes before this one, the newest last, to name events that were put in before it.
+    /// The preceding chain hashes, newest last. Used to detect inserted events.
     before: VecDeque<Hash>,
 }
 
 impl Chain {
-    /// The place before the first event.
+    /// Creates a chain positioned before the first event.
     pub const fn start(organization: OrganizationId) -> Self {
         Self::resume(organization, 0, Hash::GENESIS)
     }
 
-    /// A place that was reached earlier: after the event `sequence`, with its hash.
+    /// Resumes at a previously verified position: just after event `sequence`, whose chain hash is `hash`.
     pub const fn resume(organization: OrganizationId, sequence: u64, hash: Hash) -> Self {
         Self { organization, sequence, hash, vouched: sequence, unseen: 0, before: VecDeque::new() }
     }
 
-    /// Whose log it is.
     pub const fn organization(&self) -> OrganizationId {
         self.organization
     }
 
-    /// The number of the last event that fits; 0 before the first.
+    /// Returns the sequence number of the last verified event, or 0 before the first.
     pub const fn sequence(&self) -> u64 {
         self.sequence
     }
 
-    /// The hash at this place.
     pub const fn hash(&self) -> Hash {
         self.hash
     }
 
-    /// Goes on over rows that must follow from here, in order. A log may be given in batches; where
-    /// one fails, the chain stands before the row that does not fit, and giving it again together
-    /// with the [`LOOK_AHEAD`] rows that follow it names the fault as well as can be.
+    /// Verifies the next rows in order and advances over them. A log can be checked in batches.
     ///
-    /// # Errors
-    /// The first row that does not fit, by name.
+    /// On failure, the chain stays just before the mismatched row. For the most precise diagnosis, call this again with
+    /// that row and the [`LOOK_AHEAD`] rows after it.
     pub fn check(&mut self, rows: &[Row]) -> Result<(), Fault> {
         for (at, (entry, hash)) in rows.iter().enumerate() {
             if !self.follow(entry, *hash) {
@@ -72,11 +68,8 @@ impl Chain {
         Ok(())
     }
 
-    /// Compares this place with a checkpoint of it.
-    ///
-    /// # Errors
-    /// If the key did not sign it, if it is of another organization or another place, or if the
-    /// chain has another hash here: then it names the events among which it was rewritten.
+    /// Verifies a checkpoint's signature, and that it matches this organization, position and hash. On a hash mismatch,
+    /// the fault gives the range of events that could have been rewritten.
     pub fn check_checkpoint(&mut self, checkpoint: &Checkpoint, key: &PublicKey) -> Result<(), Fault> {
         checkpoint.verify(key)?;
         self.compare(checkpoint)?;
@@ -84,10 +77,7 @@ impl Chain {
         Ok(())
     }
 
-    /// Compares this place with the count of events that there must be.
-    ///
-    /// # Errors
-    /// If the end is missing, or if there are more.
+    /// Checks that the chain has exactly `count` events.
     pub fn check_head(&self, count: u64) -> Result<(), Fault> {
         let last = self.sequence;
         if last < count {
@@ -100,7 +90,7 @@ impl Chain {
         Ok(())
     }
 
-    /// Goes over an event if it fits here, and tells whether it did.
+    /// Advances over an event if it's the valid next one. Returns whether the chain advanced.
     pub(super) fn follow(&mut self, entry: &SealedEntry, hash: Hash) -> bool {
         let next = entry.organization == self.organization && entry.sequence == self.sequence + 1;
         let fits = next && link(self.hash, entry.digest()) == hash;
@@ -111,24 +101,22 @@ impl Chain {
         fits
     }
 
-    /// Goes over an event of which only the digest is known. Whether it fits shows at the next hash.
+    /// Advances over an event for which only the digest is available. The next stored hash verifies it.
     pub(super) fn skip(&mut self, digest: Hash) {
         self.advance(link(self.hash, digest));
         self.unseen += 1;
     }
 
-    /// Names what is wrong with the first of these rows, which does not fit here.
+    /// Diagnoses why the first of these rows doesn't match at the current position.
     pub(super) fn name(&self, rows: &[Row]) -> Fault {
         naming::name(self, rows)
     }
 
-    /// The events right before this place of which only digests were given.
     pub(super) const fn unseen(&self) -> u64 {
         self.unseen
     }
 
-    /// The places before this one that are still known, the newest first: the number of the event
-    /// that follows there, the hash before it, and the hash after it.
+    /// Returns the recent events, newest first, as (sequence number, hash before the event, hash after it).
     pub(super) fn places_before(&self) -> impl Iterator<Item = (u64, Hash, Hash)> {
         let after = std::iter::once(self.hash).chain(self.before.iter().rev().copied());
         let numbers = (1..=self.sequence).rev();

@@ -1,4 +1,4 @@
-//! Checkpoints: signed words that the log of an organization had a certain hash at a certain length.
+//! Checkpoints: signed statements of the chain hash of an organization's log at a given length.
 
 use super::fault::{Fault, FaultKind};
 use super::hash::Hash;
@@ -8,46 +8,43 @@ use crate::Timestamp;
 use crate::ids::OrganizationId;
 use serde::{Deserialize, Serialize};
 
-/// A signed statement that the first `sequence` events of an organization gave `hash`.
+/// A signed statement that the first `sequence` events of an organization have the chain hash `hash`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Checkpoint {
     pub organization: OrganizationId,
-    /// The number of the newest event, which is also the number of events.
+    /// The sequence number of the newest event, which is also the number of events.
     pub sequence: u64,
-    /// The chain's hash there: 64 hexadecimal digits.
+    /// The chain hash after that event, as 64 hexadecimal digits.
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub hash: Hash,
-    /// When it was signed, to the microsecond.
+    /// The time of signing, with microsecond precision.
     #[serde(with = "instant")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
-    /// The id of the key that signed it.
+    /// The id of the signing key.
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub key: KeyId,
-    /// Base64 of its 64 bytes.
+    /// The 64-byte signature in Base64.
     #[cfg_attr(feature = "openapi", schema(value_type = String))]
     pub signature: Signature,
 }
 
 impl Checkpoint {
-    /// Signs that the log of an organization stands at this place.
+    /// Creates a signed checkpoint for this position in an organization's log.
     pub fn sign(organization: OrganizationId, sequence: u64, hash: Hash, at: Timestamp, key: &SigningKey) -> Self {
         let signature = key.sign(message(organization, sequence, hash, &at).as_bytes());
         Self { organization, sequence, hash, at, key: key.public().id(), signature }
     }
 
-    /// The bytes that are signed.
+    /// Returns the message that the signature covers.
     pub fn message(&self) -> String {
         message(self.organization, self.sequence, self.hash, &self.at)
     }
 
-    /// Whether this key signed it.
-    ///
-    /// # Errors
-    /// [`FaultKind::UnknownKey`] if it names another key, [`FaultKind::ForgedCheckpoint`] if it names this one,
-    /// which did not sign it.
+    /// Verifies the signature. Fails with [`FaultKind::UnknownKey`] if the checkpoint names a different key, and with
+    /// [`FaultKind::ForgedCheckpoint`] if the signature is invalid.
     pub fn verify(&self, key: &PublicKey) -> Result<(), Fault> {
         let Self { sequence, key: named, .. } = self;
         let fault = |kind, says: String| Err(Fault::new(*sequence, kind, says));

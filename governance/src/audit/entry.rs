@@ -1,4 +1,4 @@
-//! What is hashed of one event, and in which bytes.
+//! The hashed fields of an event, and their canonical encoding. An event's "content" is its subject and detail.
 
 use super::hash::{Hash, salted};
 use super::instant;
@@ -11,46 +11,46 @@ use crate::resources::Target;
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Value;
 
-/// One event as the chain sees it. Every member stands in the JSON, `null` where there is nothing.
-// INVARIANT: the fields stand in the order of their names, which is that of the canonical form.
+/// An event as it's hashed into the chain. The JSON includes every field, with `null` for missing values.
+// INVARIANT: the fields are in alphabetical order, as the canonical form requires.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SealedEntry {
-    /// Who did it; absent where Countersign itself acted.
+    /// The member who acted, or `None` if Countersign itself did.
     pub actor: Option<MemberId>,
-    /// To the microsecond; what is finer is left away.
+    /// Serialized with microsecond precision.
     #[serde(serialize_with = "instant::serialize")]
     pub at: Timestamp,
-    /// The kind's detail; `null` where the kind has none.
+    /// Data specific to the event kind, or `null` if there is none.
     pub detail: Value,
     pub id: EventId,
-    /// The kind's stable key: `request.opened`.
+    /// The stable key of the event kind, such as `request.opened`.
     pub kind: String,
     pub organization: OrganizationId,
     pub prominent: bool,
     pub request: Option<RequestId>,
-    /// Counts from 1 in each organization, without a gap.
+    /// Starts at 1 in each organization and has no gaps.
     pub sequence: u64,
     pub session: Option<BreakGlassSessionId>,
-    /// What it is about, in words.
+    /// A human-readable description of the event's subject.
     pub subject: String,
-    /// The resources concerned.
+    /// The affected resources.
     #[serde(serialize_with = "whole")]
     pub target: Option<Target>,
     /// The API token that was used.
     pub token: Option<TokenId>,
-    /// Its version, and how the digest covers the detail and the subject.
+    /// Determines the entry's format version, and how the digest covers its content.
     #[serde(skip)]
     pub seal: Seal,
 }
 
 impl SealedEntry {
-    /// The entry in RFC 8785 canonical form: what is hashed of version 1.
+    /// Returns the entry in RFC 8785 canonical form. Version 1 hashes these bytes.
     pub fn canonical(&self) -> Vec<u8> {
         written(self, self.sequence <= EXACT && plain(&self.detail))
     }
 
-    /// What the chain hashes of it.
+    /// Returns the digest that is linked into the chain.
     pub fn digest(&self) -> Hash {
         match self.seal {
             Seal::Plain => Hash::of(self.canonical()),
@@ -59,8 +59,10 @@ impl SealedEntry {
         }
     }
 
-    /// The same event with other words in place of the recorded ones, signed. Of version 1, it gets the new id, too: without
-    /// a salt, only the id keeps others from comparing guessed words with the digest that is left.
+    /// Replaces the event's content and signs the replacement.
+    ///
+    /// A version 1 event also gets `new_id`. It has no salt, so only the secrecy of its old id prevents testing guessed
+    /// content against the retained digest.
     #[must_use]
     pub fn erased(mut self, subject: String, detail: Value, new_id: EventId, key: &SigningKey) -> Self {
         let left = match self.seal {
@@ -81,7 +83,7 @@ impl SealedEntry {
         self
     }
 
-    /// The bytes that are signed where words were erased: the digest that stays, and the event as it is shown now.
+    /// Returns the message signed for an erasure. It covers the original digest and the event after erasure.
     pub(super) fn statement(&self, left: Left) -> String {
         let Self { organization, sequence, .. } = self;
         let shown = Hash::of(match left {
@@ -92,7 +94,7 @@ impl SealedEntry {
         format!("countersign-audit-erasure-v1\n{organization}\n{sequence}\n{digest}\n{shown}\n")
     }
 
-    /// The event as exports show it, without what proves it.
+    /// Returns the event's JSON for an export, without the salt, erasure record and chain hash.
     pub(super) fn shown(&self) -> Vec<u8> {
         match self.seal {
             Seal::Plain | Seal::Erased(Erasure { left: Left::Digest(_), .. }) => self.canonical(),
@@ -100,7 +102,7 @@ impl SealedEntry {
         }
     }
 
-    /// The digest that an event had before its words were erased.
+    /// Returns the event's digest from before its content was erased.
     fn recorded(&self, left: Left) -> Hash {
         match left {
             Left::Digest(digest) => digest,
@@ -108,7 +110,7 @@ impl SealedEntry {
         }
     }
 
-    /// The digest of version 2: over everything but the words, and the hash of these.
+    /// Computes the version 2 digest from the metadata and the salted hash of the content.
     fn bound(&self, words: Hash) -> Hash {
         let mut bytes = self.outline();
         bytes.pop();
@@ -116,7 +118,7 @@ impl SealedEntry {
         Hash::of(bytes)
     }
 
-    /// Version 2 without its words, in canonical form.
+    /// Returns the version 2 metadata in canonical form.
     fn outline(&self) -> Vec<u8> {
         let Self { actor, at, id, kind, organization, prominent, request, sequence, session, target, token, .. } = self;
         let outline = Outline {
@@ -136,12 +138,13 @@ impl SealedEntry {
         written(&outline, *sequence <= EXACT)
     }
 
-    /// The words, in canonical form.
+    /// Returns the subject and detail in canonical form.
     fn words(&self) -> Vec<u8> {
         written(&Words { detail: &self.detail, subject: &self.subject }, plain(&self.detail))
     }
 
-    /// Version 2 with its words behind everything else, so that the bytes of both are found in a line as they are hashed.
+    /// Returns version 2 JSON with the content after the metadata, so that an export line contains the exact hashed
+    /// bytes of both.
     fn apart(&self) -> Vec<u8> {
         let (mut bytes, words) = (self.outline(), self.words());
         bytes.pop();
@@ -151,8 +154,8 @@ impl SealedEntry {
     }
 }
 
-/// What version 2 hashes of an event besides its words.
-// INVARIANT: the fields stand in the order of their names, and all of them before `words`.
+/// The fields that version 2 hashes in addition to the content.
+// INVARIANT: the fields are in alphabetical order, and all of them sort before `words`.
 #[derive(Serialize)]
 struct Outline<'a> {
     actor: Option<MemberId>,
@@ -171,26 +174,25 @@ struct Outline<'a> {
     version: u8,
 }
 
-/// The words of an event.
+/// The erasable part of an event.
 #[derive(Serialize)]
 struct Words<'a> {
     detail: &'a Value,
     subject: &'a str,
 }
 
-/// A value in canonical form; `plain` where it already is as it's written.
+/// Serializes a value in canonical form. Skips the canonicalizer if `is_already_canonical` is true.
 fn written(value: &impl Serialize, plain: bool) -> Vec<u8> {
     let bytes = if plain { serde_json::to_vec(value) } else { serde_json_canonicalizer::to_vec(value) };
-    // Writing fails only for values that JSON cannot hold, and an entry has none.
+    // Serialization fails only for values that JSON can't represent, and an entry has none.
     bytes.unwrap_or_default()
 }
 
-/// The largest whole number up to which every one has a double of its own: 2^53 - 1.
+/// The largest integer up to which an `f64` distinguishes all integers: 2^53 - 1.
 pub const EXACT: u64 = (1 << 53) - 1;
 
-/// Whether a value that is written as it stands is in canonical form already: members in order, no
-/// number that the canonical form spells in another way. It is by far the faster way, and so are
-/// nearly all events.
+/// Whether plain serialization already yields the canonical form: keys are sorted ASCII, and numbers are safe integers.
+/// Nearly all events qualify, and plain serialization is much faster.
 fn plain(value: &Value) -> bool {
     match value {
         Value::Null | Value::Bool(_) | Value::String(_) => true,
@@ -202,7 +204,7 @@ fn plain(value: &Value) -> bool {
     }
 }
 
-/// A target with all its members, in the order of their names.
+/// A target that serializes all its fields, in alphabetical order.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WholeTarget {

@@ -1,4 +1,4 @@
-//! The export's header, and how an export is written.
+//! The header of an audit log export, and the writer that produces exports.
 
 use super::checkpoint::Checkpoint;
 use super::entry::SealedEntry;
@@ -13,19 +13,19 @@ use crate::ids::OrganizationId;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// What the first line calls the format. The newest one is written, and all are read.
+/// The format version in an export's header. The newest is written, and all can be read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Format {
     /// All events have version 1.
     #[serde(rename = "countersign-audit-v1")]
     V1,
-    /// Events have version 1 or 2, and their words can be erased.
+    /// Events have version 1 or 2, and their content can be erased.
     #[default]
     #[serde(rename = "countersign-audit-v2")]
     V2,
 }
 
-/// The most digests in one line.
+/// The maximum number of omitted events' digests on one line.
 pub const MOST_DIGESTS: usize = 500;
 
 /// The first line of an export.
@@ -34,40 +34,37 @@ pub const MOST_DIGESTS: usize = 500;
 pub struct Header {
     pub format: Format,
     pub organization: OrganizationId,
-    /// As it was called then; nothing signs it.
+    /// The name at the time of the export. Not signed.
     pub organization_name: String,
-    /// The key with which checkpoints are verified, unless a trusted one is at hand.
+    /// The key for verifying checkpoints, unless the verifier has a trusted key.
     pub public_key: PublicKey,
     #[serde(with = "instant")]
     pub exported_at: Timestamp,
-    /// The sequence of the first line.
+    /// The sequence number of the first exported event.
     pub first: u64,
-    /// The hash before the first line.
+    /// The chain hash before the first exported event.
     pub previous: Hash,
-    /// Signs the newest event when the export was made: up to it, nothing may be missing.
+    /// The checkpoint of the newest event at export time. The export must reach this event without gaps.
     pub head: Checkpoint,
-    /// What was asked for, where not everything is shown; nothing signs it.
+    /// The filter that was applied to the export, if any. Not signed.
     #[serde(deserialize_with = "unique::deserialize")]
     pub filter: Value,
 }
 
-/// The text is no header.
+/// The error for a first line that isn't a valid header.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(audit.header_missing, reason = .0))]
 pub struct BadHeader(String);
 
 impl Header {
-    /// Reads the first line.
-    ///
-    /// # Errors
-    /// If it is no header of this format.
+    /// Parses the first line of an export.
     pub fn read(text: &[u8]) -> Result<Self, BadHeader> {
         serde_json::from_slice(text).map_err(|error| BadHeader(error.to_string()))
     }
 }
 
-/// Writes an export: the header, then events, digests and checkpoints in the order of the log.
-/// What is ready is taken from time to time, so that an export can be streamed.
+/// Writes an export: the header, then events, digests and checkpoints in log order. Call [`Self::take`] periodically to
+/// stream the output.
 #[derive(Debug)]
 pub struct Writer {
     out: Vec<u8>,
@@ -83,14 +80,13 @@ enum Other<'a> {
 }
 
 impl Writer {
-    /// Begins with the header.
     pub fn new(header: &Header) -> Self {
         let mut writer = Self { out: Vec::new(), run: Omitted { sequence: 0, digests: Vec::new() } };
         writer.line(bytes(header));
         writer
     }
 
-    /// An event that is shown, with what proves it, and its hash as the last member.
+    /// Writes an event with its salt or erasure record, and its chain hash as the last field.
     pub fn event(&mut self, entry: &SealedEntry, hash: Hash) {
         self.end_run();
         let mut line = entry.shown();
@@ -107,7 +103,7 @@ impl Writer {
         self.line(line);
     }
 
-    /// An event that is left out: only its digest.
+    /// Writes only the digest of an event that the filter excludes.
     pub fn omit(&mut self, sequence: u64, digest: Hash) {
         if self.run.digests.len() == MOST_DIGESTS {
             self.end_run();
@@ -118,25 +114,25 @@ impl Writer {
         self.run.digests.push(digest);
     }
 
-    /// What is wrong with the log itself: an event that can't be read, so that nobody can hash it, or a log that goes on
-    /// after its last number. A verifier takes such a line for the fault that it is; what follows can be read by people.
+    /// Reports a defect in the stored log: an event that can't be read and hashed, or events after the last sequence
+    /// number. A verifier treats this line as a fault, but people can still read the lines after it.
     pub fn unreadable(&mut self, sequence: u64, says: &str) {
         self.end_run();
         self.line(bytes(&Other::Unreadable { sequence, says }));
     }
 
-    /// The checkpoint of the event that was written or left out last.
+    /// Writes the checkpoint of the last written or omitted event.
     pub fn checkpoint(&mut self, checkpoint: &Checkpoint) {
         self.end_run();
         self.line(bytes(&Other::Checkpoint(checkpoint)));
     }
 
-    /// Takes what is ready: whole lines.
+    /// Returns and clears the buffered output, which consists of complete lines.
     pub fn take(&mut self) -> Vec<u8> {
         std::mem::take(&mut self.out)
     }
 
-    /// Ends the export, and gives what was not taken yet.
+    /// Finishes the export and returns the remaining output.
     pub fn finish(&mut self) -> Vec<u8> {
         self.end_run();
         self.take()
@@ -156,6 +152,6 @@ impl Writer {
 }
 
 fn bytes(value: &impl Serialize) -> Vec<u8> {
-    // Writing fails only for values that JSON cannot hold, and these are none.
+    // Serialization fails only for values that JSON can't represent, and these types have none.
     serde_json::to_vec(value).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! What is wrong with a log, by name.
+//! Integrity errors in an audit log.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -11,7 +11,7 @@ pub struct Fault {
     /// The number of the first affected event.
     pub sequence: u64,
     pub kind: FaultKind,
-    /// A sentence for people, without a full stop.
+    /// A human-readable message, without a final period.
     pub says: String,
 }
 
@@ -20,13 +20,14 @@ impl Fault {
         Self { sequence, kind, says: says.into() }
     }
 
-    /// The end is missing, from the event `missing` on. `why` goes on behind a colon.
+    /// Creates the fault for a log that lacks all events from `missing` onward. `reason` follows a colon in the
+    /// message.
     pub(super) fn cut(missing: u64, why: impl fmt::Display) -> Self {
         Self::new(missing, FaultKind::Cut, t!(audit.first_missing, event = missing, why))
     }
 }
 
-/// The kinds of faults.
+/// The kind of integrity error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -39,24 +40,24 @@ pub enum FaultKind {
     Inserted,
     /// The order of events was changed.
     Reordered,
-    /// The end is missing.
+    /// The log is truncated: its last events are missing.
     Cut,
     /// A checkpoint that isn't signed with the key that it names.
     ForgedCheckpoint,
-    /// Words that were replaced without a signature of the key that it names.
+    /// An event's subject or detail was replaced without a valid signature from the named key.
     ForgedErasure,
     /// A checkpoint or an erasure signed with a key that isn't one of the given keys.
     UnknownKey,
     /// The log was rewritten: it doesn't match the signed hash.
     CheckpointMismatch,
-    /// An event of another organization.
+    /// An event or checkpoint belongs to another organization.
     Foreign,
-    /// Something that isn't part of a log.
+    /// A line or event can't be parsed.
     Unreadable,
 }
 
 impl FaultKind {
-    /// The stable key: for machines.
+    /// Returns the stable, machine-readable key.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Edited => "edited",
@@ -73,7 +74,7 @@ impl FaultKind {
         }
     }
 
-    /// What to look at next.
+    /// Returns advice on how to investigate the fault.
     pub const fn advice(self) -> &'static str {
         match self {
             Self::Edited | Self::ForgedErasure => t!(audit.advice_edited),
@@ -104,7 +105,7 @@ impl fmt::Display for FaultKind {
     }
 }
 
-/// "#5", "#5 to #9".
+/// Formats a range of sequence numbers: "#5", "#5 to #9".
 pub fn range(first: u64, last: u64) -> String {
     if first == last { format!("#{first}") } else { t!(audit.range, first, last) }
 }

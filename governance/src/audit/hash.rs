@@ -1,4 +1,4 @@
-//! Hashes, and the step of the chain.
+//! SHA-256 hashes, and the function that links an event into the chain.
 
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -6,32 +6,31 @@ use sha2::{Digest, Sha256};
 use std::fmt;
 use std::str::FromStr;
 
-/// A SHA-256 hash, shown as 64 lower-case hexadecimal digits.
+/// A SHA-256 hash, displayed as 64 lowercase hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Hash(pub [u8; 32]);
 
 impl Hash {
-    /// What the first event follows: 32 zero bytes.
+    /// The chain hash before the first event: 32 zero bytes.
     pub const GENESIS: Self = Self([0; 32]);
 
-    /// The hash of some bytes.
     pub fn of(bytes: impl AsRef<[u8]>) -> Self {
         Self(Sha256::digest(bytes).into())
     }
 }
 
-/// The chain's hash after an event with this digest: SHA-256 over the 64 raw bytes of both.
+/// Returns the chain hash after an event: the SHA-256 of the 64 raw bytes of `previous` and `digest`.
 pub fn link(previous: Hash, digest: Hash) -> Hash {
     Hash(Sha256::new().chain_update(previous.0).chain_update(digest.0).finalize().into())
 }
 
-/// What is left of words when they are erased: SHA-256 over the 32 bytes of a salt and the words. Who doesn't know the
-/// salt can't compare a guess with it.
+/// Returns the SHA-256 of the 32-byte salt followed by an event's content. Only this hash is retained after erasure.
+/// Without the salt, no one can test a guess against it.
 pub fn salted(salt: Hash, words: &[u8]) -> Hash {
     Hash(Sha256::new().chain_update(salt.0).chain_update(words).finalize().into())
 }
 
-/// The text is no hash.
+/// The error for text that isn't a valid hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(audit.hash_invalid))]
 pub struct BadHash;
@@ -40,7 +39,7 @@ impl FromStr for Hash {
     type Err = BadHash;
     fn from_str(text: &str) -> Result<Self, BadHash> {
         let mut bytes = [0; 32];
-        // One spelling only, so that texts of hashes can be compared.
+        // Accept lowercase only, so that hashes can be compared as strings.
         if text.bytes().any(|byte| byte.is_ascii_uppercase()) {
             return Err(BadHash);
         }

@@ -1,5 +1,5 @@
-//! Times as the log writes them: RFC 3339 in UTC with six decimals and `Z`, and in no other way,
-//! so that one instant has one text.
+//! The audit log's timestamp format: RFC 3339 in UTC, with six decimals and `Z`. No other form is accepted, so each
+//! instant has exactly one representation.
 
 use crate::Timestamp;
 use chrono::{Datelike, NaiveDate, Timelike};
@@ -9,7 +9,7 @@ use std::fmt;
 
 const FORM: &str = t!(audit.time_expected);
 
-/// An instant as text; what is finer than a microsecond is left away.
+/// Formats a timestamp, truncated to microseconds.
 pub fn text(at: &Timestamp) -> String {
     let (date, time) = (at.date_naive(), at.time());
     let (year, month, day) = (date.year(), date.month(), date.day());
@@ -17,7 +17,7 @@ pub fn text(at: &Timestamp) -> String {
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{micros:06}Z")
 }
 
-/// The instant of a text of exactly this form.
+/// Parses a timestamp in exactly this format.
 fn parse(text: &str) -> Option<Timestamp> {
     let bytes: &[u8; 27] = text.as_bytes().try_into().ok()?;
     let marks = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':'), (19, b'.'), (26, b'Z')];

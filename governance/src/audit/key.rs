@@ -1,4 +1,4 @@
-//! Ed25519 keys and signatures. Randomness is passed in.
+//! Ed25519 keys and signatures. The caller supplies the randomness for new keys.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -7,28 +7,26 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// What stands before the 32 bytes of an Ed25519 key in a SubjectPublicKeyInfo (RFC 8410 §4).
+/// The bytes before the 32-byte Ed25519 key in a SubjectPublicKeyInfo (RFC 8410 §4).
 const SPKI: [u8; 12] = [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00];
 const BEGIN: &str = "-----BEGIN PUBLIC KEY-----";
 const END: &str = "-----END PUBLIC KEY-----";
 
-/// The secret that signs checkpoints and erasures. It does not show itself.
+/// The private key that signs checkpoints and erasures. `Debug` prints only its id.
 #[derive(Clone)]
 pub struct SigningKey(ed25519_dalek::SigningKey);
 
 impl SigningKey {
-    /// The key of these 32 bytes: of a new key from a good source of randomness, else what
-    /// [`SigningKey::to_bytes`] gave.
+    /// Creates a key from a seed: either secure random bytes, or the output of [`SigningKey::to_bytes`].
     pub fn from_bytes(seed: &[u8; 32]) -> Self {
         Self(ed25519_dalek::SigningKey::from_bytes(seed))
     }
 
-    /// The 32 bytes to keep, in secret.
+    /// Returns the seed, which must be kept secret.
     pub fn to_bytes(&self) -> [u8; 32] {
         self.0.to_bytes()
     }
 
-    /// The key that verifies what this one signs.
     pub fn public(&self) -> PublicKey {
         PublicKey(self.0.verifying_key())
     }
@@ -44,13 +42,13 @@ impl fmt::Debug for SigningKey {
     }
 }
 
-/// The key that verifies checkpoints; its text is PEM, as `openssl pkey -pubin` reads it.
+/// The key that verifies checkpoints. Formatted as PEM that `openssl pkey -pubin` can read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct PublicKey(ed25519_dalek::VerifyingKey);
 
 impl PublicKey {
-    /// Its short name.
+    /// Returns the key's short fingerprint.
     pub fn id(&self) -> KeyId {
         let [a, b, c, d, e, f, g, h, ..] = super::Hash::of(self.0.as_bytes()).0;
         KeyId([a, b, c, d, e, f, g, h])
@@ -61,7 +59,7 @@ impl PublicKey {
     }
 }
 
-/// PEM, with a newline at the end.
+/// Formats the key as PEM, with a trailing newline.
 impl fmt::Display for PublicKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let der = [SPKI.as_slice(), self.0.as_bytes()].concat();
@@ -69,7 +67,7 @@ impl fmt::Display for PublicKey {
     }
 }
 
-/// The text is no Ed25519 public key.
+/// The error for text that isn't an Ed25519 public key in PEM format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(audit.key_invalid))]
 pub struct BadKey;
@@ -137,7 +135,7 @@ impl From<KeyId> for String {
     }
 }
 
-/// An Ed25519 signature; its text is base64 of its 64 bytes.
+/// A 64-byte Ed25519 signature, formatted as Base64.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Signature([u8; 64]);

@@ -1,4 +1,4 @@
-//! The keys that are trusted when signatures are verified.
+//! The set of public keys that are trusted to verify signatures.
 
 use super::chain::Chain;
 use super::checkpoint::Checkpoint;
@@ -8,32 +8,25 @@ use super::key::{KeyId, PublicKey};
 use super::seal::Seal;
 use std::collections::BTreeMap;
 
-/// Public keys by id. A checkpoint is verified with the one that it names: a server that got a new key signs with
-/// that from then on, and what the former one signed stays signed.
+/// Trusted public keys by id. Each checkpoint names its key, so older checkpoints stay verifiable after a key rotation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Keys(BTreeMap<KeyId, PublicKey>);
 
 impl Keys {
-    /// Compares a place of a chain with its checkpoint, whichever of the keys signed it.
-    ///
-    /// # Errors
-    /// As [`Keys::verify`] and [`Chain::check_checkpoint`].
+    /// Calls [`Chain::check_checkpoint`] with the key that the checkpoint names. Fails with [`FaultKind::UnknownKey`]
+    /// if that key isn't trusted.
     pub fn check(&self, chain: &mut Chain, checkpoint: &Checkpoint) -> Result<(), Fault> {
         chain.check_checkpoint(checkpoint, self.of(checkpoint)?)
     }
 
-    /// Whether one of these keys signed a checkpoint.
-    ///
-    /// # Errors
-    /// [`FaultKind::UnknownKey`] where it names none of them, and as [`Checkpoint::verify`].
+    /// Calls [`Checkpoint::verify`] with the key that the checkpoint names. Fails with [`FaultKind::UnknownKey`] if
+    /// that key isn't trusted.
     pub fn verify(&self, checkpoint: &Checkpoint) -> Result<(), Fault> {
         checkpoint.verify(self.of(checkpoint)?)
     }
 
-    /// Whether one of these keys signed what replaces the words of an event. Others need no signature.
-    ///
-    /// # Errors
-    /// [`FaultKind::UnknownKey`] where it names none of them, [`FaultKind::ForgedErasure`] where that one didn't sign it.
+    /// Verifies the signature of an erased event. Events that weren't erased always pass. Fails with
+    /// [`FaultKind::UnknownKey`] for an untrusted key, and with [`FaultKind::ForgedErasure`] for an invalid signature.
     pub fn verify_erasure(&self, entry: &SealedEntry) -> Result<(), Fault> {
         let Seal::Erased(erasure) = &entry.seal else { return Ok(()) };
         let sequence = entry.sequence;
@@ -45,12 +38,11 @@ impl Keys {
         Err(Fault::new(sequence, FaultKind::ForgedErasure, says))
     }
 
-    /// Whether a key is among them.
     pub fn knows(&self, key: &PublicKey) -> bool {
         self.0.get(&key.id()) == Some(key)
     }
 
-    /// Their ids, in order.
+    /// Returns the key ids in ascending order.
     pub fn ids(&self) -> impl Iterator<Item = KeyId> {
         self.0.keys().copied()
     }
@@ -59,7 +51,7 @@ impl Keys {
         self.named(checkpoint.key, checkpoint.sequence, t!(audit.signed_checkpoint))
     }
 
-    /// The key with which `what` is signed: "The checkpoint for" an event.
+    /// Looks up a key by id. `signed_item` starts the error message, such as "The checkpoint for".
     fn named(&self, key: KeyId, sequence: u64, what: &str) -> Result<&PublicKey, Fault> {
         self.0.get(&key).ok_or_else(|| {
             let known: Vec<String> = self.ids().map(|id| id.to_string()).collect();

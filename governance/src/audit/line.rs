@@ -1,4 +1,4 @@
-//! The lines of an export after its header, as they are read.
+//! Parses the lines that follow the header of an export.
 
 use super::checkpoint::Checkpoint;
 use super::entry::{SealedEntry, WholeTarget};
@@ -12,24 +12,23 @@ use crate::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId, Request
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// A line of an export.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Line {
-    /// An event, and the hash that is stored with it.
+    /// An event and its stored chain hash.
     Event(Box<SealedEntry>, Hash),
-    /// Events that a filter leaves out.
+    /// Events that the export's filter excludes.
     Omitted(Omitted),
-    /// What signs the event before it.
+    /// A signed checkpoint for the preceding event.
     Checkpoint(Checkpoint),
 }
 
-/// The digests of events that follow each other and are not shown.
+/// The digests of consecutive events that an export omits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Omitted {
-    /// The first one's.
+    /// The sequence number of the first omitted event.
     pub sequence: u64,
-    /// At least one and at most [`MOST_DIGESTS`].
+    /// Between 1 and [`MAX_DIGESTS_PER_LINE`] digests.
     pub digests: Vec<Hash>,
 }
 
@@ -43,17 +42,17 @@ impl Omitted {
     }
 }
 
-/// The text is no line of an export.
+/// The error for text that isn't a valid export line.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{says}")]
 pub struct BadLine {
-    /// What is wrong with it.
+    /// The error message.
     pub says: String,
-    /// Whether it ends in its middle.
+    /// Whether the line is truncated.
     pub cut: bool,
 }
 
-/// Every member that a line may have. One shape for all lines reads each of them once.
+/// All fields that a line can have. Using one struct for all kinds of lines means that each line is parsed only once.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 struct Members {
@@ -79,12 +78,13 @@ struct Members {
     unreadable: Option<Unreadable>,
 }
 
-/// What the server itself says is wrong with the log.
+/// A defect in the stored log that the server reported during the export.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Unreadable {
     #[serde(rename = "sequence")]
     _sequence: u64,
+    /// The server's description of the defect.
     says: String,
 }
 
@@ -93,10 +93,7 @@ struct Unreadable {
 struct At(#[serde(deserialize_with = "instant::deserialize")] Timestamp);
 
 impl Line {
-    /// Reads a line; the newline at its end may be there or not.
-    ///
-    /// # Errors
-    /// If it is no JSON object of one of the three shapes, or names a member twice.
+    /// Parses a line, with or without its trailing newline. Rejects duplicate keys.
     pub fn read(text: &[u8]) -> Result<Self, BadLine> {
         let members: Members = serde_json::from_slice(text)
             .map_err(|error| BadLine { says: error.to_string(), cut: error.is_eof() && !text.is_empty() })?;
@@ -160,7 +157,7 @@ impl Members {
         Ok(Line::Event(Box::new(entry), needed(self.hash, "hash")?))
     }
 
-    /// How the digest covers the words.
+    /// Derives the seal from the `version`, `salt` and `erased` fields.
     fn seal(&self) -> Result<Seal, String> {
         match (self.version, self.salt, self.erased) {
             (None, None, None) => Ok(Seal::Plain),

@@ -1,32 +1,30 @@
-//! The hash chain over the audit log: what proves that a log is whole, and names where it is not.
-//! `docs/audit-format.md` describes the format so that anyone can write a verifier.
+//! The audit log's hash chain, which proves the log's integrity and locates any tampering. `docs/audit-format.md`
+//! specifies the format, so that anyone can write a verifier.
 //!
-//! Each event has a digest `d`, the SHA-256 of its canonical form, in which a salted hash stands for its words. So personal
-//! data can be erased, and the chain still holds. The chain of an organization is
-//! `h(n) = SHA-256(h(n-1) ‖ d(n))` over the 64 raw bytes, from `h(0)` = 32 zero bytes. There are two
-//! levels so that an export of a part can stand in for what it leaves out with digests alone.
-//! [`Checkpoint`]s sign `(organization, sequence, hash, time)`. As sequences count from 1 without a
-//! gap, a signature also binds how many events there were.
+//! Each event has a digest `d`: the SHA-256 of its canonical form, with its content (subject and detail) replaced by a
+//! salted hash. Personal data can therefore be erased without breaking the chain. An organization's chain is `h(n) =
+//! SHA-256(h(n-1) ‖ d(n))` over the 64 raw bytes, with `h(0)` = 32 zero bytes. The two levels of hashing let a filtered
+//! export replace omitted events with their digests. [`Checkpoint`]s sign `(organization, sequence, hash, time)`.
+//! Sequence numbers start at 1 and have no gaps, so a signature also commits to the number of events.
 //!
-//! | file | what it holds |
+//! | item | purpose |
 //! |---|---|
-//! | [`Hash`], [`link`] | the step of the chain |
-//! | [`SealedEntry`] | what is hashed of one event, and in which bytes |
-//! | [`Entry`] | the same without a seal, frozen for a released migration |
-//! | [`Seal`], [`Erasure`] | how the digest covers an event's words, and what is left of them once they are erased |
-//! | [`Checkpoint`], [`SigningKey`], [`PublicKey`], [`Keys`] | signatures |
-//! | [`Header`], [`Line`], [`Writer`] | the export |
-//! | [`SignedPayloads`] | what signs an export of payloads |
-//! | [`Chain`] | follows rows from a known place: for the server |
-//! | [`Verifier`] | follows an export line by line: for the command line |
-//! | [`Fault`] | the first thing that is wrong, by name |
+//! | [`Hash`], [`link`] | computing the next hash of the chain |
+//! | [`SealedEntry`] | the hashed fields of an event, and their encoding |
+//! | [`Entry`] | an entry without a seal, frozen for a released migration |
+//! | [`Seal`], [`Erasure`] | hashing an event's content, and erasing it |
+//! | [`Checkpoint`], [`SigningKey`], [`PublicKey`], [`TrustedKeys`] | signatures |
+//! | [`Header`], [`Line`], [`Writer`] | the export format |
+//! | [`SignedPayloads`] | the signature of a payload export |
+//! | [`Chain`] | verifies database rows from a known position, for the server |
+//! | [`Verifier`] | verifies an export line by line, for the CLI |
+//! | [`Fault`] | the first integrity error found |
 //!
 //! # Invariants
 //!
-//! - A place `(sequence, hash)` of a [`Chain`] is reached only over entries of its organization
-//!   that count without a gap and whose hashes follow from each other.
-//! - Naming a fault never moves the chain: it still stands before the row that did not fit.
-//! - Memory is bounded by [`LOOK_AHEAD`] rows, however long the log is.
+//! - A [`Chain`] advances only over entries of its organization with consecutive sequence numbers and matching hashes.
+//! - Diagnosing a fault never advances the chain. It stays just before the mismatched row.
+//! - Memory use is bounded by [`LOOK_AHEAD`] rows, regardless of the log's length.
 
 mod chain;
 mod checkpoint;

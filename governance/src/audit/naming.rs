@@ -1,16 +1,16 @@
-//! Names what is wrong where a row does not fit.
+//! Diagnoses how the log was tampered with when a row doesn't match the chain.
 //!
-//! Nobody can make up a content that gives a stored hash. So where an entry, perhaps with its number
-//! restored, gives a hash that is stored nearby, it is a true entry of that place, and everything
-//! else about it is what was tampered with. Each rule below asks one such question; the first that
-//! has an answer names the fault. Only what no hash proves is told from the numbers alone.
+//! No one can forge content that produces a given hash. So if an entry, possibly with its sequence number restored,
+//! produces a hash that is stored nearby, it's the genuine entry for that position. Any other difference is the
+//! tampering. Each rule below tests one such hypothesis, and the first match determines the fault. Sequence numbers are
+//! used as evidence only if the hashes prove nothing.
 
 use super::chain::{Chain, LOOK_AHEAD, Row};
 use super::entry::SealedEntry;
 use super::fault::{Fault, FaultKind, range};
 use super::hash::{Hash, link};
 
-/// Names what is wrong with the first of these rows; the others are those that follow it.
+/// Diagnoses the first of `rows`, which doesn't match the chain. The other rows are its successors.
 pub fn name(chain: &Chain, rows: &[Row]) -> Fault {
     let next = chain.sequence() + 1;
     let Some(((entry, hash), rest)) = rows.split_first() else {
@@ -31,7 +31,7 @@ pub fn name(chain: &Chain, rows: &[Row]) -> Fault {
     rules.iter().find_map(|rule| rule(&misfit)).unwrap_or_else(|| misfit.edited())
 }
 
-/// A row that does not fit, at the place of the event `next`.
+/// A row that doesn't match the chain, at the position where event `next` is expected.
 struct Misfit<'a> {
     chain: &'a Chain,
     next: u64,
@@ -45,7 +45,7 @@ impl Misfit<'_> {
         Some(Fault::new(self.next, kind, says))
     }
 
-    /// It says itself that it belongs to another organization.
+    /// Detects a row that belongs to another organization.
     fn foreign(&self) -> Option<Fault> {
         let Self { next, entry, .. } = self;
         let foreign = entry.organization != self.chain.organization();
@@ -53,14 +53,15 @@ impl Misfit<'_> {
         foreign.then(|| Fault::new(*next, FaultKind::Foreign, says()))
     }
 
-    /// With the number of this place it fits: only its number was changed.
+    /// Detects a row in which only the sequence number was changed: it matches with the expected number.
     fn renumbered(&self) -> Option<Fault> {
         let Self { next, entry, .. } = self;
         let fits = after(self.chain.hash(), entry, *next) == self.hash;
         fits.then(|| Fault::new(*next, FaultKind::Edited, t!(audit.renumbered, event = next, number = entry.sequence)))
     }
 
-    /// It fits at an earlier place: it is a copy of what stands there, or that was put in before it.
+    /// Detects a row that matches an earlier position. Either it's a copy, or the rows from that position on were
+    /// inserted.
     fn after_inserted(&self) -> Option<Fault> {
         let Self { next, .. } = self;
         let fits = |(at, before, _): &(u64, Hash, Hash)| after(*before, self.entry, *at) == self.hash;
@@ -72,7 +73,7 @@ impl Misfit<'_> {
         Some(Fault::new(at, FaultKind::Inserted, says))
     }
 
-    /// A later row belongs here: this one was put in before it, or changed places.
+    /// Detects that a later row belongs at this position, so this row was inserted or reordered.
     fn displaced(&self) -> Option<Fault> {
         let Self { next, entry, hash, rest, .. } = self;
         let here = |row: &Row| after(self.chain.hash(), &row.0, *next);
@@ -91,7 +92,7 @@ impl Misfit<'_> {
         self.fault(FaultKind::Inserted, t!(audit.inserted, count = found + 1, events, original = next))
     }
 
-    /// Whether it belongs after the row of this place, or after one of those that follow that.
+    /// Whether this row belongs after `genuine` or after one of `others`.
     fn fits_after(&self, true_one: &Row, others: &[Row]) -> bool {
         let mut later = self.next;
         std::iter::once(true_one).chain(others).any(|(_, before)| {
@@ -100,21 +101,21 @@ impl Misfit<'_> {
         })
     }
 
-    /// The next event follows from its hash: the hash is that of this place, but not its content.
+    /// Detects edited content with an intact hash: the next event still chains from this row's stored hash.
     fn followed(&self) -> Option<Fault> {
         let (second, hash) = self.rest.first()?;
         let fits = second.sequence == self.next + 1 && after(self.hash, second, second.sequence) == *hash;
         fits.then(|| self.edited())
     }
 
-    /// Its number is a later one.
+    /// Detects missing events: the row's sequence number is too high.
     fn gap(&self) -> Option<Fault> {
         let Self { next, entry, .. } = self;
         let last = entry.sequence.checked_sub(1).filter(|last| last >= next)?;
         self.fault(FaultKind::Missing, t!(audit.missing, count = entry.sequence - next, events = range(*next, last)))
     }
 
-    /// Its number is an earlier one.
+    /// Detects an inserted event: the row's sequence number was already used.
     fn repeated(&self) -> Option<Fault> {
         let Self { next, entry, .. } = self;
         if entry.sequence >= *next {
@@ -123,8 +124,8 @@ impl Misfit<'_> {
         self.fault(FaultKind::Inserted, t!(audit.second, event = next, number = entry.sequence))
     }
 
-    /// The next one follows from it once its number is made larger: events before them were deleted,
-    /// and those after moved up.
+    /// Detects a deletion that was hidden by renumbering: the next event chains from this row if its number is
+    /// increased.
     fn closed_gap(&self) -> Option<Fault> {
         let (second, hash) = self.rest.first()?;
         let fits = |by: &u64| after(self.hash, second, second.sequence.saturating_add(*by)) == *hash;
@@ -133,7 +134,7 @@ impl Misfit<'_> {
         self.fault(FaultKind::Missing, t!(audit.missing_and_renumbered, count = by, events))
     }
 
-    /// The next one follows from the hash that its content gives.
+    /// Detects an edited hash: the next event chains from the hash recomputed from this row's content.
     fn wrong_hash(&self) -> Option<Fault> {
         let (second, hash) = self.rest.first()?;
         let own = after(self.chain.hash(), self.entry, self.entry.sequence);
@@ -144,7 +145,7 @@ impl Misfit<'_> {
         })
     }
 
-    /// It has the number of this place, or the hash, but not the content.
+    /// Builds the fault for a row whose content was changed.
     fn edited(&self) -> Fault {
         let next = self.next;
         let says = match self.chain.unseen() {
@@ -155,7 +156,7 @@ impl Misfit<'_> {
     }
 }
 
-/// The hash after an entry, were it of this number.
+/// Returns the chain hash after `entry`, as if its sequence number were `sequence`.
 fn after(before: Hash, entry: &SealedEntry, sequence: u64) -> Hash {
     if entry.sequence == sequence {
         return link(before, entry.digest());

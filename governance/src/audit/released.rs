@@ -1,5 +1,5 @@
-//! The entry that a released migration builds, field by field. Released migrations never change, so neither can its name
-//! or its fields.
+//! The audit entry type that a released migration builds. Released migrations never change, so this type's name and
+//! fields can't change either.
 
 use super::entry::SealedEntry;
 use super::hash::Hash;
@@ -9,7 +9,7 @@ use crate::ids::{BreakGlassSessionId, EventId, MemberId, OrganizationId, Request
 use crate::resources::Target;
 use serde_json::Value;
 
-/// An event of version 1, for migrations only. Everything else uses [`SealedEntry`], which explains the fields.
+/// A version 1 event, for migrations only. Other code uses [`SealedEntry`], which documents the fields.
 #[derive(Debug)]
 pub struct Entry {
     pub actor: Option<MemberId>,
@@ -28,7 +28,7 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The digest that the chain hashes.
+    /// Returns the digest that is linked into the chain.
     pub fn digest(self) -> Hash {
         let sealed = SealedEntry {
             actor: self.actor,

@@ -1,46 +1,48 @@
-//! How an event's digest covers its words, and what is left of words that were erased.
+//! Seals, which define how an event's content is hashed, and erasure records, which keep the chain valid after erasure.
 
 use super::hash::Hash;
 use super::key::{KeyId, Signature};
 use serde::{Deserialize, Serialize};
 
-/// How the digest of an event covers its words: its subject and its detail.
+/// The way an event's digest covers its content (subject and detail).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Seal {
-    /// Version 1: as they are.
+    /// Version 1: the content is hashed directly.
     #[default]
     Plain,
-    /// Version 2: through their hash with this salt, 32 random bytes.
+    /// Version 2: the digest covers a hash of the content, salted with these 32 random bytes.
     Salted(Hash),
-    /// Others replace the recorded ones.
+    /// The original content was erased and replaced.
     Erased(Erasure),
 }
 
-/// What is left of erased words, signed together with what replaces them.
+/// The record of an erasure: the retained hash, signed together with the replacement content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Members", into = "Members")]
 pub struct Erasure {
+    /// The hash that is retained from the original event.
     pub left: Left,
-    /// The id of the key that signed it.
+    /// The id of the signing key.
     pub key: KeyId,
     pub signature: Signature,
 }
 
-/// The hash that keeps the chain whole.
+/// The hash retained from an erased event, which keeps the chain verifiable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Left {
-    /// Of an event of version 1, the digest of all of it.
+    /// Version 1: the digest of the whole original event.
     Digest(Hash),
-    /// Of an event of version 2, the salted hash of its words. Everything else is still covered as it was recorded.
+    /// Version 2: the salted hash of the original content. The digest still covers all other fields.
     Words(Hash),
 }
 
-/// An erasure as it is written.
+/// The JSON form of an [`Erasure`]. Exactly one of `digest` and `words` is set.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Members {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     digest: Option<Hash>,
+    /// The salted hash of the original subject and detail.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     words: Option<Hash>,
     key: KeyId,

@@ -1,12 +1,12 @@
-//! JSON in which every name stands once. Of two members with one name a reader takes the first or
-//! the last; a log must not show one to people and prove the other.
+//! JSON parsing that rejects duplicate keys. Parsers disagree on which duplicate wins, so a log could otherwise display
+//! one value and verify another.
 
 use serde::de::{DeserializeSeed, Error, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Number, Value};
 use std::fmt;
 
-/// Reads any JSON value; an object that names a member twice is an error.
+/// Deserializes any JSON value, and fails if an object has a duplicate key.
 pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Value, D::Error> {
     Unique.deserialize(deserializer)
 }
@@ -76,7 +76,7 @@ impl<'de> Visitor<'de> for Unique {
     }
 }
 
-/// A JSON value read so, where a type is asked for.
+/// A JSON value whose deserialization rejects duplicate keys.
 #[derive(Deserialize)]
 #[cfg_attr(test, derive(Debug))]
 #[serde(transparent)]

@@ -13,57 +13,58 @@ use crate::ids::OrganizationId;
 use serde::Serialize;
 use std::collections::VecDeque;
 
-/// Follows an export from its header to its head, in memory that does not grow with it.
-// INVARIANT: while `suspects` is empty, everything up to the chain's place fits. From the first row
-// that does not, rows are only collected, and the fault is named when enough of them are there.
+/// Verifies an export from its header to its head checkpoint, in constant memory.
+// INVARIANT: while `suspects` is empty, all rows so far are valid. After the first mismatch, rows are only buffered,
+// and the fault is diagnosed once there are enough.
 #[derive(Debug)]
 pub struct Verifier {
     keys: Keys,
     head: Checkpoint,
     chain: Chain,
-    /// Checkpoints from elsewhere that must stand in this chain, those not reached yet, in order.
+    /// Externally saved checkpoints that the chain hasn't reached yet, in ascending order.
     witnesses: VecDeque<Checkpoint>,
+    /// The first mismatched row and its successors.
     suspects: Vec<Row>,
     lines: u64,
     seen: Intact,
 }
 
-/// What was verified.
+/// The summary of a successful verification.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Intact {
     pub organization: OrganizationId,
-    /// The number of the first event, and of the last; without events the last is one less.
+    /// The sequence number of the first event.
     pub first: u64,
+    /// The sequence number of the last event, or `first - 1` if there are no events.
     pub last: u64,
-    /// How many events stand in the export,
+    /// The number of events that the export contains in full.
     pub shown: u64,
-    /// and how many are left out by a filter, with their digests in their place.
+    /// The number of events that a filter replaced with their digests.
     pub omitted: u64,
-    /// How many of those that stand in it had words that were erased.
+    /// The number of exported events whose content was erased.
     pub erased: u64,
-    /// How many signatures were verified in the export; the head's is one of them.
+    /// The number of verified checkpoints in the export, including the head.
     pub checkpoints: u64,
-    /// How many checkpoints from elsewhere stand in this chain,
+    /// The number of externally saved checkpoints that match the chain.
     pub witnesses: u64,
-    /// and how many are of events before its first, so that nothing is known of them.
+    /// The number of externally saved checkpoints that precede the export, and so couldn't be compared.
     pub out_of_sight: u64,
 }
 
 impl Intact {
-    /// How many events were verified, those that are left out among them.
+    /// Returns the number of verified events, including omitted ones.
     pub const fn events(&self) -> u64 {
         self.shown + self.omitted
     }
 }
 
 impl Verifier {
-    /// Begins with the header. The keys are trusted ones, or the header's own alone: then it is only shown
-    /// that the export fits in itself. Witnesses are checkpoints that were noted elsewhere, in any order.
+    /// Starts verifying an export. `witnesses` are externally saved checkpoints, in any order. If `keys` is only the
+    /// header's own key, verification proves only that the export is self-consistent.
     ///
-    /// # Errors
-    /// If the head or a witness is not signed with one of these keys, if they are of another organization, if
-    /// a witness is of an event after the head, or if the header contradicts itself.
+    /// Fails if the head or a witness has no trusted signature or belongs to another organization, if a witness is
+    /// later than the head, or if the header is inconsistent.
     pub fn new(header: &Header, keys: impl Into<Keys>, mut witnesses: Vec<Checkpoint>) -> Result<Self, Fault> {
         let Header { organization, first, previous, head, .. } = *header;
         let keys = keys.into();
@@ -98,10 +99,8 @@ impl Verifier {
         Ok(verifier)
     }
 
-    /// Takes the text of the next line.
-    ///
-    /// # Errors
-    /// The first fault, up to [`LOOK_AHEAD`] lines after its place. After one, the verifier is done.
+    /// Parses and verifies the next line. A fault can be reported up to [`LOOK_AHEAD`] lines late. Don't use the
+    /// verifier after a fault.
     pub fn read(&mut self, text: &[u8]) -> Result<(), Fault> {
         match Line::read(text) {
             Ok(line) => self.take(line),
@@ -112,10 +111,7 @@ impl Verifier {
         }
     }
 
-    /// Takes the next line.
-    ///
-    /// # Errors
-    /// As [`Verifier::read`].
+    /// Like [`Verifier::read`], for a line that is already parsed.
     pub fn take(&mut self, line: Line) -> Result<(), Fault> {
         self.lines += 1;
         match line {
@@ -126,10 +122,7 @@ impl Verifier {
         }
     }
 
-    /// Ends: nothing more comes.
-    ///
-    /// # Errors
-    /// The first fault; also if the export ends before its head.
+    /// Finishes verification. Fails on a pending fault, or if the export ends before its head.
     pub fn finish(self) -> Result<Intact, Fault> {
         if let Some(fault) = self.named() {
             return Err(fault);
@@ -171,12 +164,12 @@ impl Verifier {
 
     fn checkpoint(&mut self, checkpoint: &Checkpoint) -> Result<(), Fault> {
         self.keys.check(&mut self.chain, checkpoint)?;
-        // The head's place counts once, when it is reached.
+        // The head is counted separately, when the chain reaches it.
         self.seen.checkpoints += u64::from(checkpoint.sequence < self.head.sequence);
         Ok(())
     }
 
-    /// Compares a new place with what is known of it.
+    /// Compares the current position with any witness or head checkpoint at that position.
     fn reached(&mut self) -> Result<(), Fault> {
         let here = self.chain.sequence();
         while let Some(witness) = self.witnesses.pop_front_if(|witness| witness.sequence == here) {
@@ -190,7 +183,7 @@ impl Verifier {
         Ok(())
     }
 
-    /// No event may come after the newest one.
+    /// Fails if the chain has already reached the head, which must be the last event.
     fn before_head(&self) -> Result<(), Fault> {
         let (here, last) = (self.chain.sequence(), self.head.sequence);
         if here < last {
@@ -223,8 +216,8 @@ fn same_organization(checkpoint: &Checkpoint, organization: OrganizationId) -> R
     Err(Fault::new(at, FaultKind::Foreign, says))
 }
 
-/// The first line must be one that can follow its hash, and the head must not lie before it, nor
-/// further than numbers are exact.
+/// Checks that `first` is between 1 and the head's sequence number plus 1, that the head's number is a safe integer,
+/// and that event 1 follows the genesis hash.
 fn begins(first: u64, previous: Hash, head: &Checkpoint) -> Result<(), Fault> {
     let fits = |before: &u64| *before <= head.sequence && head.sequence <= EXACT;
     let Some(before) = first.checked_sub(1).filter(fits) else {
@@ -238,7 +231,7 @@ fn begins(first: u64, previous: Hash, head: &Checkpoint) -> Result<(), Fault> {
     Ok(())
 }
 
-/// No witness may know of events that came after the head.
+/// Fails if a witness is later than the head, which means that the log was truncated.
 fn reaches(witnesses: &[Checkpoint], head: &Checkpoint) -> Result<(), Fault> {
     let latest = witnesses.iter().map(|witness| witness.sequence).max().unwrap_or_default();
     if latest <= head.sequence {

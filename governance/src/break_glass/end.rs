@@ -1,4 +1,4 @@
-//! The end of a session.
+//! Ending a break-glass session by revocation or expiry.
 
 use super::{End, Session, Step, may_hold};
 use crate::Timestamp;
@@ -15,11 +15,9 @@ impl End {
 }
 
 impl Session {
-    /// Whether a member may end it before its time: its holder, or who has `break_glass.revoke`. `at` is
-    /// an instant of [`super::Sessions::instant`].
-    ///
-    /// # Errors
-    /// [`Refusal::MayNot`], [`Refusal::SessionOver`].
+    /// Checks that a member can end the session early: the holder can, as can anyone with `break_glass.revoke`. `at`
+    /// must come from [`super::Sessions::instant`]. Fails with [`Refusal::SessionOver`] if the session has already
+    /// ended.
     pub fn revocable(&self, by: MemberId, roster: &Roster, at: Timestamp) -> Result<(), Refusal> {
         let own = by == self.holder && roster.active(by).is_some();
         if !own && !roster.may(by, Permission::BreakGlassRevoke) {
@@ -28,10 +26,7 @@ impl Session {
         if self.over(at) { Err(Refusal::SessionOver) } else { Ok(()) }
     }
 
-    /// Ends it before its time.
-    ///
-    /// # Errors
-    /// As [`Session::revocable`].
+    /// Ends the session early, if [`Session::check_can_revoke`] allows it.
     pub fn revoke(mut self, by: MemberId, because: &str, facts: &Facts, at: Timestamp) -> Result<Step, Refusal> {
         self.revocable(by, &facts.roster, at)?;
         let because = because.trim().to_owned();
@@ -41,16 +36,16 @@ impl Session {
         Ok(Step::new(self, &holder, Actor::member(by), at, happening))
     }
 
-    /// Ends it because its holder may hold it no longer ([`may_hold`]), by whose change that came about:
-    /// the holder was deactivated, or lost the permission. So it does not come back when the holder does.
-    /// `None` while the holder may hold it, and where it is over.
+    /// Ends the session if its holder was deactivated or lost the permission ([`may_hold`]), so that it doesn't resume
+    /// when their access is restored. `by` is the actor who made that change. Returns `None` if the holder still
+    /// qualifies or the session has already ended.
     pub fn lose_holder(mut self, by: Actor, facts: &Facts, at: Timestamp) -> Option<Step> {
         let roster = &facts.roster;
         if self.over(at) || may_hold(&self, roster) {
             return None;
         }
         let holder = roster.member_name(self.holder).to_owned();
-        // Erasure recognizes these words in stored events, so they stay in the code.
+        // Erasure matches this exact text in stored events, so it must stay hard-coded.
         let because = match roster.active(self.holder) {
             None => format!("{holder} was deactivated"),
             Some(_) => format!("{holder} lost the permission {}", Permission::BreakGlassInitiate.key()),
@@ -60,8 +55,8 @@ impl Session {
         Some(Step::new(self, &holder, by, at, happening))
     }
 
-    /// Writes down that its time came; `None` before that, and where its end is written down already.
-    /// It ended at its time, whenever that is written down.
+    /// Records the session's expiry. The end time is `ends_at`, even if this is called later. Returns `None` if the
+    /// session hasn't expired or its end is already recorded.
     pub fn expire(mut self, facts: &Facts, at: Timestamp) -> Option<Step> {
         if self.end.is_some() || at < self.ends_at {
             return None;

@@ -1,4 +1,4 @@
-//! Whether the limits let a member start a session.
+//! Checks an organization's break-glass limits before a session starts.
 
 use super::{Limits, Owed, Past, Sessions};
 use crate::Timestamp;
@@ -8,11 +8,10 @@ use crate::refusal::Refusal;
 use chrono::TimeDelta;
 
 impl Limits {
-    /// Whether a member may start a session now, as far as limits go.
+    /// Checks that the limits allow a member to start a session now.
     ///
-    /// # Errors
-    /// [`Refusal::SessionActive`] while another one is active, [`Refusal::SessionPause`] too soon after the
-    /// last, [`Refusal::ReviewsOwed`] where an overdue review blocks it.
+    /// Fails with [`Refusal::SessionActive`] if they have an active session, [`Refusal::SessionPause`] if their last
+    /// one ended too recently, and [`Refusal::ReviewsOwed`] if an overdue review blocks them.
     pub fn check(&self, holder: MemberId, sessions: &Sessions, past: &Past, now: Timestamp) -> Result<(), Refusal> {
         let at = sessions.instant(now);
         if let Some(active) = sessions.of(holder, now) {
@@ -33,10 +32,7 @@ impl Limits {
         Ok(())
     }
 
-    /// Whether the start of a session is confirmed, where it must be.
-    ///
-    /// # Errors
-    /// [`Refusal::StepUpRequired`].
+    /// Fails with [`Refusal::StepUpRequired`] if the limits require step-up and there is no valid confirmation.
     pub fn check_step_up(&self, confirmation: Option<Confirmation>, now: Timestamp) -> Result<(), Refusal> {
         if self.require_step_up { Confirmation::of_act(confirmation, now).map(drop) } else { Ok(()) }
     }

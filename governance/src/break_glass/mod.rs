@@ -1,13 +1,11 @@
-//! Break-glass: time-limited sessions that bypass approvals and freezes, loudly (docs/rules.md, section 9).
+//! Break-glass: time-limited, highly visible sessions that bypass approvals and freezes (docs/rules.md, section 9).
 //!
-//! A session is asked for like any protected action (`break_glass.initiate`), so it may wait for
-//! approval; its clock starts when it becomes active. It covers only requests of its holder, in
-//! person or through the tokens that it names, for the actions and places that it names. It ends at
-//! its time, to the second, when it is revoked, or when its holder may hold it no longer ([`may_hold`]),
-//! and it never comes back. Every ended session owes a review by somebody else.
+//! A session is requested like any protected action (`break_glass.initiate`), so it can require approval. Its clock
+//! starts when it becomes active. It covers only the listed actions and places, for requests that its holder opens
+//! directly or with a listed token. It ends permanently when it expires, when it's revoked, or when its holder is no
+//! longer allowed to hold it ([`may_hold`]). Someone else must review every ended session.
 //!
-//! INVARIANT: whether a session is over is a fact of time ([`Sessions::instant`]); nothing waits for
-//! a worker to write its end down.
+//! INVARIANT: expiry depends only on the time ([`Sessions::instant`]), never on a worker having recorded it.
 
 mod end;
 mod limits;
@@ -22,7 +20,7 @@ use crate::Timestamp;
 use crate::event::{Actor, Event, Happening};
 use crate::ids::MemberId;
 
-/// The member whom something that happened to a session is about in person.
+/// Returns the member that a session event is personally about.
 const fn concerned(session: &Session, happening: &Happening) -> Option<MemberId> {
     match happening {
         Happening::BreakGlassRevoked { .. }
@@ -33,9 +31,9 @@ const fn concerned(session: &Session, happening: &Happening) -> Option<MemberId>
     }
 }
 
-/// A session in its new state, with the events that tell how it came there.
+/// A session's new state, with the events that led to it.
 ///
-/// INVARIANT: there is at least one event, so nothing changes unseen.
+/// INVARIANT: there is at least one event, so every change is audited.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
     pub session: Session,
@@ -61,7 +59,7 @@ impl Step {
         self
     }
 
-    /// The events, in the order in which they happened.
+    /// Returns the events in chronological order.
     pub fn events(&self) -> &[Event] {
         &self.events
     }

@@ -1,4 +1,4 @@
-//! The review of an ended session, by somebody else.
+//! The review of an ended break-glass session, and its follow-ups.
 
 use super::{Session, Step};
 use crate::Timestamp;
@@ -9,47 +9,44 @@ use crate::refusal::Refusal;
 use crate::zone::Tz;
 use chrono::NaiveDate;
 
-/// The review of a session.
+/// A reviewer's report on a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Account {
-    /// What happened.
+    /// The reviewer's description of the incident.
     pub account: String,
     /// Whether the session was justified.
     pub justified: bool,
     pub follow_ups: Vec<FollowUp>,
 }
 
-/// A follow-up.
+/// A task that results from a session's review.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FollowUp {
     pub id: FollowUpId,
+    /// The description of the task.
     pub what: String,
     pub owner: MemberId,
-    /// The day by which it is to be done, in the organization's zone.
+    /// The due date, in the organization's time zone.
     pub due: NaiveDate,
-    /// When and by whom it was reported as done.
+    /// The completion time, and the member who marked the task as done.
     pub done: Option<(Timestamp, MemberId)>,
 }
 
 impl FollowUp {
-    /// Whether its day is over, `today` being the day in the organization's zone, and it is not done.
+    /// Whether the task is still open after its due date. `today` is the date in the organization's time zone.
     pub fn overdue(&self, today: NaiveDate) -> bool {
         self.done.is_none() && self.due < today
     }
 
-    /// Whether one that is asked for now can be due on a day: today in the organization's zone, or later.
-    ///
-    /// # Errors
-    /// What is wrong with the day, for the field that names it.
+    /// Checks that a new follow-up's due date isn't in the past in the organization's time zone. The error is a message
+    /// for the form field.
     pub fn due_ahead(due: NaiveDate, zone: Tz, at: Timestamp) -> Result<(), String> {
         let today = at.with_timezone(&zone).date_naive();
         if due < today { Err(t!(break_glass.due_in_past, today)) } else { Ok(()) }
     }
 
-    /// Whether a member may report it as done: its owner, or who may review.
-    ///
-    /// # Errors
-    /// [`Refusal::MayNot`], [`Refusal::FollowUpDone`].
+    /// Checks that a member can mark the task as done: its owner can, as can anyone with `break_glass.review`. Fails
+    /// with [`Refusal::FollowUpDone`] if it's already done.
     pub fn finishable(&self, by: MemberId, roster: &Roster) -> Result<(), Refusal> {
         let owns = by == self.owner && roster.active(by).is_some();
         if !owns && !roster.may(by, Permission::BreakGlassReview) {
@@ -58,18 +55,17 @@ impl FollowUp {
         if self.done.is_some() { Err(Refusal::FollowUpDone) } else { Ok(()) }
     }
 
-    /// Its owner as an event remembers them.
+    /// Returns the owner's id and current name, for recording in an event.
     fn owned(&self, roster: &Roster) -> MemberRef {
         MemberRef { id: self.owner, name: roster.member_name(self.owner).to_owned() }
     }
 }
 
 impl Session {
-    /// Whether a member may review it, as far as the rules go. `reviewed` tells whether it was.
+    /// Checks that a member can review the session. `reviewed` is true if it already has a review.
     ///
-    /// # Errors
-    /// [`Refusal::OwnSession`] for the holder, whatever their roles; [`Refusal::MayNot`];
-    /// [`Refusal::AlreadyReviewed`]; [`Refusal::SessionRuns`] before its end.
+    /// Fails with [`Refusal::OwnSession`] for the holder regardless of their roles, and with [`Refusal::SessionRuns`]
+    /// if the session hasn't ended.
     pub fn reviewable(&self, by: MemberId, reviewed: bool, roster: &Roster, at: Timestamp) -> Result<(), Refusal> {
         if roster.counted_as(by) == roster.counted_as(self.holder) {
             return Err(Refusal::OwnSession);
@@ -83,10 +79,7 @@ impl Session {
         if self.over(at) { Ok(()) } else { Err(Refusal::SessionRuns) }
     }
 
-    /// Reviews it.
-    ///
-    /// # Errors
-    /// As [`Session::reviewable`].
+    /// Records a review and its follow-ups, if [`Session::check_can_review`] allows it.
     pub fn review(
         self,
         by: MemberId,
@@ -114,8 +107,8 @@ impl Session {
         Ok(account.follow_ups.iter().fold(step, asked))
     }
 
-    /// Tells that something its review asked for is overdue; `None` where it is not, `today` being the day in
-    /// the organization's zone.
+    /// Records that a follow-up is overdue, or returns `None` if it isn't. `today` is the date in the organization's
+    /// time zone.
     pub fn follow_up_overdue(
         self,
         follow_up: &FollowUp,
@@ -135,10 +128,7 @@ impl Session {
         Some(Step::new(self, &holder, Actor::System, at, happening))
     }
 
-    /// Reports something that its review asked for as done.
-    ///
-    /// # Errors
-    /// As [`FollowUp::finishable`].
+    /// Marks a follow-up as done, if [`FollowUp::check_can_complete`] allows it.
     pub fn follow_up_done(
         self,
         follow_up: &mut FollowUp,
@@ -157,7 +147,7 @@ impl Session {
         Ok(Step::new(self, &holder, Actor::member(by), at, happening))
     }
 
-    /// What is told of a review that is owed: that it is due soon, or that it is overdue.
+    /// Records a reminder that the session's review is due soon or overdue.
     pub fn remind(self, happening: Happening, roster: &Roster, at: Timestamp) -> Step {
         let holder = roster.member_name(self.holder).to_owned();
         Step::new(self, &holder, Actor::System, at, happening)

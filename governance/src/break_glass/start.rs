@@ -1,4 +1,4 @@
-//! Starting a session.
+//! Validating and starting a break-glass session.
 
 use super::{Grant, Limits, Past, Session, Step};
 use crate::Timestamp;
@@ -9,21 +9,18 @@ use crate::ids::{BreakGlassSessionId, MemberId, RequestId};
 use crate::resources::Directory;
 use chrono::TimeDelta;
 
-/// A session that someone requests.
+/// A requested session that hasn't started yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewSession {
-    /// What it is to bypass, where, and through which tokens.
+    /// The actions, places and tokens that the session covers.
     pub grant: Grant,
-    /// How long, from the instant at which it becomes active.
+    /// The duration, counted from when the session becomes active.
     pub length: TimeDelta,
 }
 
 impl NewSession {
-    /// Whether what is asked for can be a session of an organization with these limits. Errors name
-    /// the fields `actions`, `scope` and `minutes`.
-    ///
-    /// # Errors
-    /// All that is wrong at once.
+    /// Validates the session against the organization's limits. Reports all errors at once, on the fields `actions`,
+    /// `scope` and `minutes`.
     pub fn check(&self, limits: &Limits) -> Result<(), FieldErrors> {
         let mut errors = FieldErrors::default();
         if self.grant.actions.is_empty() {
@@ -42,8 +39,8 @@ impl NewSession {
         errors.or(())
     }
 
-    /// The session that it becomes, from `at` on, with the events of its start. What the holder started
-    /// before tells whether owners hear of it ([`Limits::frequent`]).
+    /// Starts the session at `at`. If the holder starts sessions too often ([`Limits::frequent`]), adds an event that
+    /// alerts the owners.
     pub fn start(
         self,
         id: BreakGlassSessionId,

@@ -1,4 +1,4 @@
-//! From a document's cases to what can be played: every name in them found.
+//! Resolves the names in a document's test cases, so that the cases can be run.
 
 use super::Found;
 use super::facts::{unknown, unknown_cluster, unknown_project};
@@ -14,7 +14,7 @@ use crate::yaml::Path;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// A case whose names were all found.
+/// A test case with all its names resolved to ids.
 pub(super) struct Case {
     pub path: Path,
     pub name: String,
@@ -24,14 +24,14 @@ pub(super) struct Case {
     pub expect: Expect,
 }
 
-/// A review to be given.
+/// A review to submit in a test case.
 pub(super) struct Reviewed {
     pub by: MemberId,
     pub verdict: Verdict,
     pub expect: Option<Received>,
 }
 
-/// The cases of a document. One with a name that nothing bears goes to `errors`.
+/// Resolves all cases of a document. Undefined names are added to `errors`.
 pub(super) fn all(document: &Document, facts: &Facts, errors: &mut Vec<Found>) -> Vec<Case> {
     if document.cases.is_empty() {
         errors.push(Found::new(Path::of("cases"), t!(policy_tests.no_cases)));
@@ -90,7 +90,7 @@ fn member(text: &str, path: &Path, facts: &Facts, errors: &mut Vec<Found>) -> Op
     found
 }
 
-/// The target, or the key at fault and what is allowed.
+/// Resolves a target. On failure, returns the invalid key and an error message.
 fn target(entry: &TargetEntry, directory: &Directory) -> Result<Target, (&'static str, String)> {
     let mut target = Target::ORGANIZATION;
     if let Some(text) = &entry.project {
@@ -124,12 +124,12 @@ fn members(document: &Document) -> Vec<String> {
     document.members.iter().map(|(name, _)| name.to_owned()).collect()
 }
 
-/// A name as the document defines it.
+/// Finds the document's own spelling of a name.
 fn defined<'a>(name: &str, known: &'a [String]) -> Option<&'a String> {
     names::only(&names::find(known.iter(), name, |known| [known.as_str()]))
 }
 
-/// The expectations with each name as the document defines it.
+/// Returns the expectations with each name spelled as in its definition.
 fn as_defined(expect: &Expect, document: &Document) -> Expect {
     let (policies, members) = (policies(document), members(document));
     let each = |names: &Option<BTreeSet<String>>, known: &[String]| {
@@ -144,7 +144,7 @@ fn as_defined(expect: &Expect, document: &Document) -> Expect {
     }
 }
 
-/// A name that nothing bears would make an expectation that can never be met.
+/// Reports undefined names in the expectations, because they could never match.
 fn check_expected(expect: &Expect, path: &Path, document: &Document, errors: &mut Vec<Found>) {
     let (policies, members) = (policies(document), members(document));
     let mut check = |key: &str, noun: &str, names: &Option<BTreeSet<String>>, known: &[String]| {

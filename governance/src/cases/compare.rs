@@ -1,4 +1,4 @@
-//! What was expected against what came, key by key.
+//! Compares a test case's expectations with its actual result.
 
 use super::case::Case;
 use super::file::{Expect, Received, Stands};
@@ -12,8 +12,7 @@ use crate::refusal::{Refusal, Violation};
 use crate::simulation::Played;
 use std::collections::BTreeSet;
 
-/// The expectations that were not met, in the order in which `expect` names its keys; then those of
-/// the reviews.
+/// Returns the failed expectations: first those of `expect` in field order, then those of the reviews.
 pub(super) fn differences(case: &Case, came: &Played, facts: &Facts) -> Vec<Difference> {
     let expect = &case.expect;
     let verdicts = verdicts(case, came, facts);
@@ -54,12 +53,12 @@ pub(super) fn differences(case: &Case, came: &Played, facts: &Facts) -> Vec<Diff
     [gate, state, policies, unsatisfied, violations, eligible].into_iter().flatten().chain(reviews).collect()
 }
 
-/// The enforced policies that matched, whether or not the request was opened.
+/// Returns the matched enforced policies, even if the request was blocked.
 pub(super) fn enforced(came: &Played) -> impl Iterator<Item = &Matched> {
     came.decision.matched.iter().filter(|matched| matched.enforced())
 }
 
-/// Where every enforced policy stands after the reviews, by name; without any where nothing was opened.
+/// Returns each enforced policy's name and verdict after the reviews. A blocked request is evaluated without approvals.
 fn verdicts(case: &Case, came: &Played, facts: &Facts) -> Vec<(String, PolicyVerdict)> {
     let verdicts = match &came.opened {
         Ok(request) => request.verdicts(&facts.roster),
@@ -74,13 +73,14 @@ fn verdicts(case: &Case, came: &Played, facts: &Facts) -> Vec<(String, PolicyVer
     verdicts.into_iter().map(named).collect()
 }
 
-/// An empty `unsatisfied` beside a pending state asserts nothing (see the module's documentation).
+/// Returns the `unsatisfied` expectation, unless it's empty and the expected state is pending (see the parent module's
+/// docs).
 fn asserted_unsatisfied(expect: &Expect) -> Option<&BTreeSet<String>> {
     let pending = expect.state == Some(Stands::Pending);
     expect.unsatisfied.as_ref().filter(|names| !(pending && names.is_empty()))
 }
 
-/// The state, or for a request that was not opened "blocked" with the codes that stand in its way.
+/// Formats the request's state, or "blocked" with the violation codes if it couldn't be opened.
 fn state_of(opened: &Result<crate::Request, Refusal>) -> String {
     match opened {
         Ok(request) => request.state.name().word().to_owned(),
@@ -121,7 +121,7 @@ fn word(key: &str, expected: &str, came: &str, why: impl FnOnce() -> Vec<String>
     })
 }
 
-/// Compares two sets; `why` is asked about each name that stands in one of them only.
+/// Compares two sets. Calls `explain` for each name that is in only one of them.
 fn list(
     key: &str,
     expected: &BTreeSet<String>,

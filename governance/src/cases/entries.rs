@@ -1,15 +1,13 @@
-//! A mapping from names to entries that keeps the file's order.
+//! A map from names to entries that preserves the order in the file.
 
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, Error, MapAccess, Visitor};
 use std::fmt;
 use std::marker::PhantomData;
 
-/// The entries, in the order of the file.
 #[derive(Debug)]
 pub(super) struct Entries<T>(Vec<(String, T)>);
 
 impl<T> Entries<T> {
-    /// Name and entry, in the order of the file.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&str, &T)> {
         self.0.iter().map(|(name, entry)| (name.as_str(), entry))
     }
@@ -45,7 +43,7 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for EntriesVisitor<T> {
     }
 }
 
-/// A name. Refused while the reader still stands at it, so that the error has its line.
+/// Validates a name during deserialization, so that the error points to the name's line.
 struct Name;
 
 impl<'de> DeserializeSeed<'de> for Name {

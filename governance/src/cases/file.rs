@@ -1,4 +1,4 @@
-//! The shape of a document (docs/policy-files.md). Unknown keys are refused.
+//! The structure of a policy test document (docs/policy-files.md). Unknown keys are rejected.
 
 use super::entries::Entries;
 use crate::Timestamp;
@@ -50,7 +50,7 @@ pub(super) struct OrganizationEntry {
 pub(super) struct MemberEntry {
     pub teams: Vec<String>,
     pub org_roles: Vec<String>,
-    /// Absent: may open and review.
+    /// Defaults to the permissions to open and review requests.
     pub permissions: Option<BTreeSet<Permission>>,
     pub active: bool,
 }
@@ -82,7 +82,6 @@ pub(super) struct ClusterEntry {
     pub labels: Labels,
 }
 
-/// A break-glass session.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct SessionEntry {
@@ -137,7 +136,7 @@ pub(super) struct ReviewEntry {
     pub expect: Option<Received>,
 }
 
-/// How a review is received.
+/// The expected result of submitting a review.
 #[derive(Clone, Copy, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Received {
@@ -148,7 +147,7 @@ pub(super) enum Received {
 }
 
 impl Received {
-    /// The word for it; for a refused one the refusal's code.
+    /// Returns "recorded", or the code of the refusal.
     pub(super) const fn word(self) -> &'static str {
         match self {
             Self::Recorded => "recorded",
@@ -159,7 +158,7 @@ impl Received {
     }
 }
 
-/// What should come; what is absent is not checked.
+/// A test case's expectations. Missing fields aren't checked.
 #[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct Expect {
@@ -171,7 +170,7 @@ pub(super) struct Expect {
     pub eligible: Option<BTreeSet<String>>,
 }
 
-/// The states in which opening and reviews can leave a request.
+/// The states that a request can be in after it's opened and reviewed.
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Stands {
@@ -181,7 +180,6 @@ pub(super) enum Stands {
 }
 
 impl Stands {
-    /// The request's state.
     pub(super) const fn name(self) -> StateName {
         match self {
             Self::Approved => StateName::Approved,
@@ -191,7 +189,7 @@ impl Stands {
     }
 }
 
-/// Whether an environment is frozen, and for what reason.
+/// An environment's `frozen` setting: `Some(reason)` if it's frozen.
 #[derive(Default)]
 pub(super) struct Frozen(pub Option<String>);
 
@@ -243,7 +241,7 @@ fn maybe_instant<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Ti
     Ok(Option::<Instant>::deserialize(deserializer)?.map(|instant| instant.0))
 }
 
-/// A text that `parse` takes, refused while the reader still stands at it.
+/// Parses a string with `parse` during deserialization, so that an error points to the string's line.
 fn parsed<'de, D: Deserializer<'de>, T>(
     deserializer: D,
     allowed: &'static str,

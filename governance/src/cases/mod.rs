@@ -1,47 +1,45 @@
-//! The policy test file: an administrator's tests for policies, run on the very functions that
-//! decide ([`crate::gate::decide`], [`crate::Request::open`], [`crate::Request::review`]).
+//! Policy test files: an administrator's tests for policies, run against the production decision functions
+//! ([`crate::gate::decide`], [`crate::Request::open`], [`crate::Request::review`]).
 //!
-//! # The format
+//! # Format
 //!
-//! YAML or JSON, one or more documents a file. Every document stands alone: its own people,
-//! resources and policies, and the cases that are tried on them. An unknown key, a key that stands
-//! twice and a name that nothing bears are errors. `governance/tests/files` holds examples.
+//! A file contains one or more YAML or JSON documents. Each document is self-contained, with its own members,
+//! resources, policies and test cases. Unknown keys, duplicate keys and undefined names are errors. See
+//! `governance/tests/files` for examples.
 //!
-//! | key | holds |
+//! | key | contents |
 //! |---|---|
-//! | `organization` | `timezone`: the zone of conditions that name none; UTC when absent |
-//! | `members` | by name: `teams`, `orgRoles`, `permissions`, `active`. Teams and org roles exist by being named, here or in a policy. Everybody may open and review unless `permissions` says otherwise; org roles carry none here. `active` is true when absent |
+//! | `organization` | `timezone`: the default time zone for conditions. Defaults to UTC |
+//! | `members` | by name: `teams`, `orgRoles`, `permissions`, `active` (defaults to true). Naming a team or org role here or in a policy creates it. Members can open and review requests unless `permissions` is set. Org roles grant no permissions here |
 //! | `projects` | by name: `environments`, by name: `cluster`, `labels`, and `frozen`: true, or `{ reason }` |
-//! | `clusters` | by name: `labels`, and `environment`, the name of an environment that conditions see for the cluster alone |
-//! | `actions` | the organization's own actions, by the fields of [`crate::action::ActionBody`]: at least `key` |
-//! | `policies` | policies, by the fields of [`crate::policy::PolicyBody`]. A quorum that asks for nothing, which cannot be saved, is only warned of |
+//! | `clusters` | by name: `labels`, and `environment`, the environment name that conditions see if the target is only the cluster |
+//! | `actions` | custom actions, with the fields of [`crate::action::ActionBody`]. Only `key` is required |
+//! | `policies` | policies, with the fields of [`crate::policy::PolicyBody`]. An empty quorum can't be saved in the product, but only causes a warning here |
 //! | `bindings` | `policy`, one of `organization: true`, `project`, `environment: project/name`, `cluster`, and `mode`: enforce (the default) or observe |
-//! | `breakGlass` | sessions: `holder`, `actions`, `scope` (`organization: true`, lists of `projects`, `environments`, `clusters`), `from`, `until`, and `revokedAt` if it was revoked. A session covers requests from `from` on, and none at `until` or later. One that can cover nothing is only warned of |
+//! | `breakGlass` | sessions: `holder`, `actions`, `scope` (`organization: true`, lists of `projects`, `environments`, `clusters`), `from` (inclusive), `until` (exclusive), and optionally `revokedAt`. A session that can't cover any request causes a warning |
 //! | `cases` | at least one: `name`, `request`, `reviews`, `expect` |
 //!
-//! A `request` has `requester`, `action`, `target` (`project`, `environment`, `cluster`; none is
-//! the organization), `reason` and `at`, an RFC 3339 time at which everything happens. Whether the
-//! requester holds the permissions to open it, or is active, and whether the target suits the
-//! action, is not what a policy test is about, and is not checked. A review has `by`, `verdict`
-//! (approve or reject) and, if wanted, `expect`: recorded, not-eligible, already-reviewed or closed.
+//! A `request` has `requester`, `action`, `target` (`project`, `environment`, `cluster`, or none for the organization),
+//! `reason` and `at`, the RFC 3339 time of the request and all its reviews. Policy tests don't check that the requester
+//! is active and has permission, or that the target is valid for the action. A review has `by`, `verdict` (approve or
+//! reject) and optionally `expect`: recorded, not-eligible, already-reviewed or closed.
 //!
-//! # What is expected
+//! # Expectations
 //!
-//! Every key of `expect` is optional; what is absent is not checked. Lists are sets: neither order
-//! nor repetition counts, and an empty one means none.
+//! Every key of `expect` is optional, and missing keys aren't checked. Lists are compared as sets, so order and
+//! duplicates don't matter. An empty list means none.
 //!
 //! | key | compared with |
 //! |---|---|
-//! | `gate` | what opening leads to: allowed, pending, blocked, or bypassed by a session of `breakGlass` |
-//! | `state` | where the request stands after the reviews: approved, pending or rejected. A blocked request has none |
-//! | `policies` | the names of the matched policies, observed ones too |
-//! | `unsatisfied` | the names of the enforced matched policies whose quorum does not hold after the reviews |
-//! | `violations` | the codes of the violations that block it |
-//! | `eligible` | the members who may approve for at least one enforced matched policy |
+//! | `gate` | the gate decision: allowed, pending, blocked, or bypassed by a `breakGlass` session |
+//! | `state` | the request's state after the reviews: approved, pending or rejected. A blocked request has no state |
+//! | `policies` | the names of the matched policies, including observed ones |
+//! | `unsatisfied` | the names of the matched enforced policies whose quorum isn't met after the reviews |
+//! | `violations` | the codes of the violations that block the request |
+//! | `eligible` | the members who can approve for at least one matched enforced policy |
 //!
-//! One exception: an empty `unsatisfied` beside `state: pending` asserts nothing. A pending request
-//! always has an unsatisfied policy, so the pair could never hold; collected cases write it where
-//! their source names no policy.
+//! As an exception, an empty `unsatisfied` is ignored together with `state: pending`. A pending request always has an
+//! unsatisfied policy, so the pair could never hold. Imported cases use this pair if their source names no policy.
 
 mod case;
 mod compare;
@@ -59,7 +57,7 @@ use crate::simulation::play;
 use crate::yaml::{Path, documents, locate};
 use file::Document;
 
-/// Something wrong at a place of a document, before its line is known.
+/// An error or warning at a path in a document, before its line number is resolved.
 struct Found {
     path: Path,
     message: String,
@@ -75,11 +73,8 @@ impl Found {
     }
 }
 
-/// Runs every case of a policy test file.
-///
-/// # Errors
-/// When the text is no policy test file: the first place at which its shape is wrong, or else every
-/// value that cannot be accepted.
+/// Runs every case in a policy test file. If the file is invalid, returns the first structural error, or else all
+/// invalid values.
 pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
     let mut report = Report::default();
     let mut problems = Vec::new();
@@ -99,7 +94,7 @@ pub fn run(text: &str) -> Result<Report, Vec<Problem>> {
             let reviews: Vec<_> = case.reviews.iter().map(|review| (review.by, review.verdict)).collect();
             let came = play(&case.input, &reviews, &facts, case.at);
             let differences = compare::differences(&case, &came, &facts);
-            // Looking a line up reads the file again, so only where it is of use.
+            // Finding the line parses the file again, so do it only for failed cases.
             let line = (!differences.is_empty()).then(|| locate(text, number, &case.path).0);
             report.cases.push(CaseReport { document: number, line, name: case.name, differences });
         }

@@ -1,10 +1,10 @@
-//! What running a policy test file tells.
+//! The results of running a policy test file.
 
 use crate::yaml::Problem;
 use serde::Serialize;
 use std::fmt;
 
-/// How the cases of a file went.
+/// The results of all cases in a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
     pub warnings: Vec<Problem>,
@@ -12,17 +12,16 @@ pub struct Report {
 }
 
 impl Report {
-    /// The cases that came out otherwise than expected.
     pub fn failures(&self) -> impl Iterator<Item = &CaseReport> {
         self.cases.iter().filter(|case| !case.passed())
     }
 }
 
-/// How one case went.
+/// The result of one case.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct CaseReport {
     pub document: usize,
-    /// Where a failed case begins.
+    /// The first line of the case. Only set if the case failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<usize>,
     pub name: String,
@@ -30,24 +29,24 @@ pub struct CaseReport {
 }
 
 impl CaseReport {
-    /// Whether everything that was expected came.
     pub fn passed(&self) -> bool {
         self.differences.is_empty()
     }
 }
 
-/// One expectation that was not met.
+/// A failed expectation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Difference {
     /// A key of `expect`, or `reviews[0].expect`.
     pub key: String,
     pub expected: Shown,
+    /// The actual value.
     pub came: Shown,
-    /// Sentences that say why it came like that.
+    /// Sentences that explain the actual value.
     pub why: Vec<String>,
 }
 
-/// A value as the report shows it.
+/// An expected or actual value in a report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Shown {

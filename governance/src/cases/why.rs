@@ -1,4 +1,4 @@
-//! Why a case came out as it did, in sentences for whoever has to mend the policy or the case.
+//! Explains a test case's actual result, to help fix the policy or the case.
 
 use super::case::Case;
 use super::compare::enforced;
@@ -8,7 +8,7 @@ use crate::policy::approvers::{Bar, Eligibility, eligibility};
 use crate::request::State;
 use crate::simulation::Played;
 
-/// All that a sentence may draw on.
+/// The context needed to explain a test case's result.
 pub(super) struct Why<'a> {
     pub case: &'a Case,
     pub came: &'a Played,
@@ -17,7 +17,7 @@ pub(super) struct Why<'a> {
 }
 
 impl Why<'_> {
-    /// The violations, or for every policy why it applies or not.
+    /// Returns the violation messages. If there are none, explains why each policy does or doesn't apply.
     pub(super) fn gate(&self) -> Vec<String> {
         let decision = &self.came.decision;
         if decision.violations.is_empty() {
@@ -27,7 +27,7 @@ impl Why<'_> {
         }
     }
 
-    /// What stands in the way of the request, what its policies still need, or who rejected it.
+    /// Explains why the request was blocked, who rejected it, or which approvals its policies still need.
     pub(super) fn state(&self) -> Vec<String> {
         match self.came.opened.as_ref().map(|request| &request.state) {
             Err(_) => self.gate(),
@@ -39,14 +39,14 @@ impl Why<'_> {
         }
     }
 
-    /// Why the policy of that name applies or not.
+    /// Explains why the named policy does or doesn't apply.
     pub(super) fn matched(&self, name: &str) -> Vec<String> {
         let decision = &self.came.decision;
         let about = [t!(evaluation.applies, policy = name), t!(evaluation.does_not_apply, policy = name)];
         decision.findings.iter().filter(|finding| about.contains(&finding.says)).map(reasons).collect()
     }
 
-    /// What the policy of that name still needs.
+    /// Explains which approvals the named policy still needs.
     pub(super) fn missing(&self, name: &str) -> Vec<String> {
         match self.verdicts.iter().find(|(other, _)| other == name) {
             Some((_, verdict)) => vec![self.needs(name, verdict)],
@@ -54,13 +54,12 @@ impl Why<'_> {
         }
     }
 
-    /// The messages behind a code.
     pub(super) fn violation(&self, code: &str) -> Vec<String> {
         let violations = self.came.decision.violations.iter();
         violations.filter(|violation| violation.code == code).map(|violation| violation.message.clone()).collect()
     }
 
-    /// For every enforced policy why the member of that name may approve or not.
+    /// Explains for each enforced policy why the named member can or can't approve.
     pub(super) fn eligibility(&self, name: &str) -> Vec<String> {
         let roster = &self.facts.roster;
         let Some(member) = roster.find_member(name) else { return Vec::new() };
@@ -88,7 +87,7 @@ impl Why<'_> {
     }
 }
 
-/// A policy's finding with its reasons; where it does not hold, only with those that fail.
+/// Formats a policy's finding with its reasons. If the finding doesn't hold, includes only the failing reasons.
 fn reasons(finding: &Finding) -> String {
     let because: Vec<&str> = (finding.because.iter())
         .filter(|reason| finding.holds || !reason.holds)
@@ -97,7 +96,7 @@ fn reasons(finding: &Finding) -> String {
     format!("{}: {}", finding.says, because.join("; "))
 }
 
-/// A bar as it is told of somebody else.
+/// Describes in the third person why a member can't approve.
 const fn barred(bar: Bar) -> &'static str {
     match bar {
         Bar::Requester => t!(requests.bar_requester),

@@ -1,4 +1,4 @@
-//! Changes of an organization's own actions: what stands in their way, and what they change, in words.
+//! Validates, applies and describes changes to custom actions.
 
 use super::apply::{ChangeEvent, Edit, Obstacle};
 use crate::action::{Action, CustomAction, Definition};
@@ -18,7 +18,7 @@ impl Edit<'_> {
         Ok(self.put_action(action.clone(), Happening::ActionCreated))
     }
 
-    /// Nothing where both mean the same. An archived action stays archived.
+    /// Returns `None` if nothing changes. An archived action stays archived.
     pub(super) fn change_action(&mut self, to: &CustomAction, base: Digest) -> Result<Option<ChangeEvent>, Obstacle> {
         let before = self.own_action(to.definition.action)?.clone();
         let after = CustomAction { archived: before.archived, ..to.clone() };
@@ -53,7 +53,8 @@ impl Edit<'_> {
         Ok(Some(self.put_action(CustomAction { archived: false, ..before }, Happening::ActionRestored)))
     }
 
-    /// That requests can name the own actions of a template. Those that the version before it names can stay.
+    /// Checks that the template's custom actions exist and aren't archived. Actions that the previous version already
+    /// names are exempt.
     pub(super) fn knows_actions_of(&self, template: &Template, before: Option<&Template>) -> Result<(), Obstacle> {
         let named = template.actions.iter().chain(&template.except_actions);
         let new = named.filter(|action| !before.is_some_and(|before| names_action(before, **action)));
@@ -77,7 +78,7 @@ impl Edit<'_> {
         }
     }
 
-    /// That nothing gets around a policy or a freeze by another meaning of an action.
+    /// Checks that the new definition doesn't let requests bypass a policy or an active freeze.
     fn keeps_its_gates(&self, before: &Definition, after: &Definition) -> Result<(), Obstacle> {
         if let Some(loss) = self.set.lost_by(after, self.directory) {
             return Err(Obstacle::Conflict(t!(
@@ -100,12 +101,12 @@ impl Edit<'_> {
     }
 }
 
-/// Whether a template says something about this action, and not only about every one.
+/// Whether a template explicitly lists or excludes this action.
 fn names_action(template: &Template, action: Action) -> bool {
     template.actions.contains(&action) || template.except_actions.contains(&action)
 }
 
-/// What differs between two meanings of an action: the field, and what is told of it.
+/// Returns each field that differs between two versions of an action, with a description of the change.
 pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(FieldChange, String)> {
     let (old, new) = (&before.definition, &after.definition);
     let field = |name: &str, was: String, is: String, says: String| {
@@ -167,7 +168,7 @@ pub(crate) fn differences(before: &CustomAction, after: &CustomAction) -> Vec<(F
     parts.into_iter().flatten().collect()
 }
 
-/// A new action in a few sentences: "High risk. Target: environment. Blocked during a freeze."
+/// Summarizes a new action: "High risk. Target: environment. Blocked during a freeze."
 pub(crate) fn sentence(action: &CustomAction) -> String {
     let CustomAction { definition, payload_schema, .. } = action;
     let mut says = t!(actions.summary, risk = capital(definition.risk.word()), targets = targets(definition));

@@ -1,4 +1,4 @@
-//! Making changes, in memory: what the policies and actions are afterwards, or what stands in the way.
+//! Applies a change set in memory, and returns the resulting policies and actions or an error.
 
 use crate::action::Actions;
 use crate::event::Happening;
@@ -8,41 +8,42 @@ use crate::names;
 use crate::policy::{Binding, Change, ChangeSet, Place, Policy, PolicySet, Template};
 use crate::resources::{Directory, Target};
 
-/// What comes of a set of changes.
+/// The result of applying a change set.
 #[derive(Clone, Debug)]
 pub struct Applied {
-    /// The policies and bindings afterwards.
+    /// The policies and bindings after the changes.
     pub policies: PolicySet,
-    /// The organization's actions afterwards.
+    /// The organization's actions after the changes.
     pub actions: Actions,
-    /// What is to be recorded, in order. A version that says the same as the one before makes no step.
+    /// The changes to record, in order. Changes without an effect, such as saving an identical version, are left out.
     pub steps: Vec<Step>,
 }
 
-/// One change that is made, and what is told of it.
+/// An applied change, with the data for its audit event.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
     pub change: Change,
-    /// What the event is about: "policy Production Deploy Gate", "action terraform.apply".
+    /// The event's subject: "policy Production Deploy Gate", "action terraform.apply".
     pub subject: String,
-    /// Where it takes effect, with the cluster at which that stands; nowhere yet for a policy or an action itself.
+    /// The target of the changed binding, including its hosting cluster. `None` for changes to a policy or an action
+    /// itself.
     pub target: Option<Target>,
     pub happening: Happening,
 }
 
-/// Why changes cannot be made as things are.
+/// The reason why a change set can't be applied to the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
-    /// It is not there, or no longer.
+    /// The item doesn't exist. Holds a noun for the item, such as "policy".
     Gone(&'static str),
-    /// It clashes with what is there.
+    /// The change conflicts with the current state. Holds the message.
     Conflict(String),
-    /// This field cannot be accepted.
+    /// A field is invalid. Holds the field's name and the message.
     Field(&'static str, String),
 }
 
 impl Obstacle {
-    /// The obstacle as a sentence without its full stop.
+    /// Returns the error message, without a final period.
     pub fn says(&self) -> String {
         match self {
             Self::Gone(what) => t!(policy_changes.gone, what),
@@ -53,7 +54,7 @@ impl Obstacle {
 }
 
 impl ChangeSet {
-    /// Makes the changes, all of them or none.
+    /// Applies all changes to a copy of the state, or fails on the first error.
     pub fn applied(&self, facts: &Facts) -> Result<Applied, Obstacle> {
         let (set, actions) = (PolicySet::clone(&facts.policies), facts.directory.actions().clone());
         let mut edit = Edit { set, actions, directory: &facts.directory };
@@ -68,11 +69,11 @@ impl ChangeSet {
     }
 }
 
-/// What the audit log says about one change.
+/// The audit event data for one change.
 pub(super) struct ChangeEvent {
-    /// "policy Production Deploy Gate".
+    /// The event's subject, such as "policy Production Deploy Gate".
     pub subject: String,
-    /// The place of the binding that changes.
+    /// The place of the changed binding.
     pub place: Option<Place>,
     pub happening: Happening,
 }
@@ -87,7 +88,7 @@ impl ChangeEvent {
     }
 }
 
-/// The policies and actions while they change.
+/// A working copy of the policies and actions that changes are applied to.
 pub(super) struct Edit<'a> {
     pub set: PolicySet,
     pub actions: Actions,
@@ -95,7 +96,7 @@ pub(super) struct Edit<'a> {
 }
 
 impl Edit<'_> {
-    /// Makes one change, and gives its event; nothing where nothing changes.
+    /// Applies one change and returns its event, or `None` if the change has no effect.
     fn make(&mut self, change: &Change) -> Result<Option<ChangeEvent>, Obstacle> {
         let event = match change {
             Change::Create { policy, template } => self.create(*policy, template)?,
@@ -206,7 +207,7 @@ impl Edit<'_> {
     }
 
     fn name_is_free(&self, id: TemplateId, name: &str) -> Result<(), Obstacle> {
-        // Policies that have the same name already can still be saved.
+        // Policies that already share a name can still be saved under that name.
         let kept = self.set.policy(id).is_some_and(|policy| policy.template.name == name);
         let key = names::key(name);
         let same = |other: &Policy| other.id != id && names::has_key(&other.template.name, &key);
@@ -217,7 +218,6 @@ impl Edit<'_> {
     }
 }
 
-/// Whether the resource of a place is there.
 fn exists(place: &Place, directory: &Directory) -> bool {
     match *place {
         Place::Organization => true,

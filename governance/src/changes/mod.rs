@@ -1,4 +1,5 @@
-//! What comes of changes of policies and actions: what they touch, what they make, and what would be wrong then.
+//! Changes to policies and custom actions: the resources they affect, how they're applied, and the problems they would
+//! cause.
 
 pub(crate) mod actions;
 mod apply;
@@ -13,7 +14,8 @@ use crate::facts::Facts;
 use crate::policy::{Change, ChangeSet};
 
 impl ChangeSet {
-    /// The same with the templates and actions of now, to compare with; `None` where none is replaced.
+    /// Returns a copy with the current policies and actions in place of the new versions, for showing a diff. Returns
+    /// `None` if no change replaces anything.
     pub fn before(&self, facts: &Facts) -> Option<Self> {
         let replaces = |change: &Change| matches!(change, Change::Save { .. } | Change::ChangeAction { .. });
         let now = |change: &Change| match change {
@@ -30,7 +32,7 @@ impl ChangeSet {
         self.changes.iter().any(replaces).then(|| Self { changes: self.changes.iter().map(now).collect() })
     }
 
-    /// The organization's actions as these changes leave them, whatever stands in the way of others.
+    /// Returns the organization's actions after these changes, even if other changes in the set can't be applied.
     pub(crate) fn actions_after(&self, before: &Actions) -> Actions {
         self.changes.iter().fold(before.clone(), |actions, change| {
             let archived = |archived, known: &CustomAction| CustomAction { archived, ..known.clone() };

@@ -1,4 +1,4 @@
-//! What a change of policies touches, and where the request for it is aimed.
+//! The targets that a policy change affects, and the target of the request for that change.
 
 use crate::facts::Facts;
 use crate::policy::{Change, ChangeSet, Place};
@@ -6,9 +6,10 @@ use crate::resources::{Directory, Target};
 use std::collections::BTreeSet;
 
 impl ChangeSet {
-    /// The targets whose gate the changes touch: every environment that stands where a policy among
-    /// them is bound, or is bound or unbound by them, at whatever level; a resource at which no
-    /// environment stands, itself. A version that says the same as the current one touches nothing.
+    /// Returns the targets whose approval rules these changes affect.
+    ///
+    /// These are all environments within each place where a changed policy is bound, or where a binding changes. A
+    /// place without environments counts as a target itself. Saving an identical version affects nothing.
     pub fn touches(&self, facts: &Facts) -> BTreeSet<Target> {
         let set = &facts.policies;
         let place_of = |id| set.bindings.iter().find(|known| known.id == id).map(|known| known.place);
@@ -38,7 +39,7 @@ impl ChangeSet {
     }
 }
 
-/// The environments that stand at a place, or the place itself where none does.
+/// Returns the environments within a place, or the place itself if it has none.
 fn standing_at(place: &Place, directory: &Directory) -> Vec<Target> {
     let environments = directory.environments().map(Target::of);
     let here: Vec<Target> = environments.filter(|target| place.holds(target, directory)).collect();
@@ -53,8 +54,7 @@ fn standing_at(place: &Place, directory: &Directory) -> Vec<Target> {
 }
 
 impl Target {
-    /// The narrowest target that holds all of these: the only one, their project, or the
-    /// organization.
+    /// Returns the narrowest target containing all `targets`: the only one, their common project, or the organization.
     pub fn around(targets: &BTreeSet<Self>) -> Self {
         let mut all = targets.iter();
         let Some(first) = all.next() else { return Self::ORGANIZATION };

@@ -1,4 +1,4 @@
-//! What is worth knowing before policies change: all that analysis finds wrong with the policies concerned.
+//! Warnings to show before a change set is applied, from analyzing the affected policies and actions.
 
 use crate::Timestamp;
 use crate::action::{Definition, Risk, ready_made, schema};
@@ -15,22 +15,22 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct PolicyWarning {
-    /// For programs: a code of `GET /approval-policies/analysis`, `cannot-be-satisfied` or `not-for-everyone`. For an action,
-    /// `ignored-in-schema` or `lower-risk`.
+    /// A machine-readable code. For a policy, a code from `GET /approval-policies/analysis`, `cannot-be-satisfied` or
+    /// `not-for-everyone`. For an action, `ignored-in-schema` or `lower-risk`.
     pub code: String,
-    /// The policy or action, by name.
+    /// The name of the policy or action.
     pub policy: String,
-    /// The problem and what to do, in sentences.
+    /// A description of the problem, and advice for fixing it.
     pub says: String,
 }
 
 impl ChangeSet {
-    /// What would be wrong with the actions and policies that the changes create, save, bind or unbind.
+    /// Returns warnings about the actions and policies that the changes create, save, bind or unbind.
     pub fn warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         self.changes.iter().flat_map(action_warnings).chain(self.policy_warnings(facts, now)).collect()
     }
 
-    /// Empty if the changes can't be made.
+    /// Returns no warnings if the changes can't be applied.
     fn policy_warnings(&self, facts: &Facts, now: Timestamp) -> Vec<PolicyWarning> {
         let touched: BTreeSet<TemplateId> =
             self.changes.iter().filter_map(|change| touched(change, &facts.policies)).collect();
@@ -65,7 +65,7 @@ fn action_warnings(change: &Change) -> Vec<PolicyWarning> {
     ignored.chain(lower_risk).collect()
 }
 
-/// The policy that a change concerns, unless it ends with the change.
+/// Returns the policy that a change affects, unless the change archives it.
 fn touched(change: &Change, policies: &PolicySet) -> Option<TemplateId> {
     match change {
         Change::Create { policy, .. } | Change::Save { policy, .. } | Change::Bind { policy, .. } => Some(*policy),
@@ -80,7 +80,7 @@ fn touched(change: &Change, policies: &PolicySet) -> Option<TemplateId> {
     }
 }
 
-/// That the present members can't satisfy a policy, or not for every requester.
+/// Warns if the current members can't satisfy a policy, either at all or for some requesters.
 fn impossible(policy: &Policy, roster: &Roster) -> Vec<PolicyWarning> {
     let warning =
         |code: &str, says| PolicyWarning { code: code.to_owned(), policy: policy.template.name.clone(), says };

@@ -1,4 +1,4 @@
-//! Two texts beside each other, line by line.
+//! A side-by-side line diff of two texts.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -11,40 +11,42 @@ use super::lines::{End, Lines};
 use super::pairs::{COMPARISONS_MOST, pairs};
 use super::secrets::on_line;
 
-/// A line of one of two texts.
+/// A line on one side of a diff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Side<'a> {
-    /// Its number, from 1.
+    /// The 1-based line number.
     pub number: usize,
-    /// What its id is made of: which text, which line.
+    /// The parts of the line's HTML id: the source (`B` for before, `A` for after, `L` for a patch) and the line number
+    /// in it.
     pub anchor: (char, usize),
-    /// Where it begins in its text, in bytes.
+    /// The byte offset of the line in its text.
     pub start: usize,
     pub text: &'a str,
     pub language: Language,
-    /// How it ends, where that differs from the line beside it, or from all others.
+    /// The name of the line ending, if it differs from the paired line or from the rest of the text.
     pub end: Option<&'static str>,
 }
 
 impl Side<'_> {
-    /// Where its secrets stand, of those in the old text and in the new one. Those of a difference are with the new one's.
+    /// Returns the ranges of this line's secrets. `all` holds the secrets of the old and the new text. A patch's
+    /// secrets go in the second slot.
     pub fn secrets(&self, all: &[Vec<Range<usize>>; 2]) -> Vec<Range<usize>> {
         on_line(&all[usize::from(self.anchor.0 != 'B')], self.start, self.text)
     }
 }
 
-/// What stands on one row.
+/// A row of a side-by-side diff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Row<'a> {
     Same(Side<'a>, Side<'a>),
-    /// One was replaced by the other; or there is only one.
+    /// A removed line, an added line, or both.
     Changed(Option<Side<'a>>, Option<Side<'a>>),
-    /// What a diff says about itself: a file, a place.
+    /// A metadata line of a patch, such as a file or hunk header.
     Note(Side<'a>),
 }
 
 impl<'a> Row<'a> {
-    /// The lines on it.
+    /// Returns the row's lines, the old one first.
     pub fn sides(&self) -> impl Iterator<Item = Side<'a>> + use<'a> {
         let (one, other) = match *self {
             Row::Same(one, other) => (Some(one), Some(other)),
@@ -55,17 +57,16 @@ impl<'a> Row<'a> {
     }
 }
 
-/// The rows of a difference.
+/// The rows of a diff.
 #[derive(Clone, Debug)]
 pub enum Rows<'a> {
-    /// Of a text that is one.
+    /// Parsed from an existing patch.
     Patch(Vec<Row<'a>>),
-    /// Of two texts.
+    /// Computed from two texts.
     Texts(Texts<'a>),
 }
 
 impl<'a> Rows<'a> {
-    /// How many there are.
     pub fn count(&self) -> usize {
         match self {
             Self::Patch(rows) => rows.len(),
@@ -73,7 +74,6 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// One of them.
     pub fn row(&self, at: usize) -> Row<'a> {
         match self {
             Self::Patch(rows) => rows[at],
@@ -81,7 +81,6 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// Whether nothing changes on a row.
     pub fn is_same(&self, at: usize) -> bool {
         match self {
             Self::Patch(rows) => matches!(rows[at], Row::Same(..)),
@@ -90,19 +89,18 @@ impl<'a> Rows<'a> {
     }
 }
 
-/// Two texts, and which of their lines stand beside each other. A row is made when it is drawn, since there may be
-/// hundreds of thousands.
+/// Two texts and the pairing of their lines. Rows are built on demand, because there can be hundreds of thousands.
 #[derive(Clone, Debug)]
 pub struct Texts<'a> {
     old: Lines<'a>,
     new: Lines<'a>,
     language: Language,
-    /// One text ends with a line break, and the other does not.
+    /// Whether exactly one of the texts ends with a line break.
     unended: bool,
     rows: Vec<Beside>,
 }
 
-/// The numbers of two lines, from 0.
+/// The 0-based indexes of the old and the new line in a row.
 #[derive(Clone, Copy, Debug)]
 struct Beside {
     old: u32,
@@ -110,21 +108,22 @@ struct Beside {
     same: bool,
 }
 
-/// No line.
+/// The index for the empty side of a row.
 const NONE: u32 = u32::MAX;
 
 impl<'a> Texts<'a> {
-    /// How lines ended and end, where most of them do otherwise than before.
+    /// Returns the names of the old and the new line ending, if the texts' dominant line endings differ.
     pub fn ends(&self) -> Option<(&'static str, &'static str)> {
         self.old.usual().zip(self.new.usual()).filter(|(old, new)| old != new)
     }
 
-    /// Whether any line differs by more than the usual end.
+    /// Whether any line differs, ignoring a change of the dominant line ending.
     pub fn any_change(&self) -> bool {
         self.rows.iter().any(|row| !row.same)
     }
 
-    /// What of a line is compared: that all lines end otherwise is said once.
+    /// Returns the value by which a line is compared. Endings are relative to the text's dominant one, so converting
+    /// all of them doesn't change every line.
     fn key(&self, lines: &Lines<'a>, line: usize) -> (&'a str, End) {
         match lines.line(line) {
             (text, End::None) if !self.unended => (text, End::Usual),
@@ -155,12 +154,10 @@ impl<'a> Texts<'a> {
         }
     }
 
-    /// Notes unchanged lines.
     fn same(&mut self, old: usize, new: usize, count: usize) {
         self.rows.extend((0..count).map(|at| Beside { old: place(old + at), new: place(new + at), same: true }));
     }
 
-    /// Notes lines in place of others.
     fn changed(&mut self, old: Range<usize>, new: Range<usize>, budget: &mut usize) {
         let beside = pairs(&self.old.texts(old.clone()), &self.new.texts(new.clone()), budget);
         let at = |start: usize, line: Option<usize>| line.map_or(NONE, |line| place(start + line));
@@ -173,13 +170,13 @@ fn place(line: usize) -> u32 {
     u32::try_from(line).unwrap_or(NONE)
 }
 
-/// Compares two texts. From the instant `until` on, any difference will do, not only a small one.
+/// Diffs two texts. Once the deadline `until` has passed, settles for a diff that isn't minimal.
 pub fn compare<'a>(before: &'a str, after: &'a str, language: Language, until: Option<Instant>) -> Texts<'a> {
     let (old, new) = (Lines::of(before), Lines::of(after));
     let (old_count, new_count) = (old.len(), new.len());
     let unended = before.ends_with('\n') != after.ends_with('\n');
     let mut texts = Texts { old, new, language, unended, rows: Vec::with_capacity(old_count.max(new_count)) };
-    // Most lines of most texts stand before or after all changes.
+    // Skip the common prefix and suffix, which usually contain most lines.
     let least = old_count.min(new_count);
     let (of_old, of_new) = (|line| texts.key(&texts.old, line), |line| texts.key(&texts.new, line));
     let first = (0..least).take_while(|line| of_old(*line) == of_new(*line)).count();

@@ -1,6 +1,6 @@
-//! What a text is written in.
+//! Detects the syntax of a payload from its media type or file extension.
 
-/// What a text is written in.
+/// The syntax of a text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Language {
     Json,
@@ -12,7 +12,6 @@ pub enum Language {
 }
 
 impl Language {
-    /// By media type.
     pub fn of(media_type: &str) -> Self {
         let kind = media_type.split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
         match kind.rsplit(['/', '+', '-']).next().unwrap_or_default() {
@@ -23,7 +22,6 @@ impl Language {
         }
     }
 
-    /// By the end of a path.
     pub fn of_path(path: &str) -> Self {
         match path.rsplit('.').next().unwrap_or_default().to_ascii_lowercase().as_str() {
             "json" => Self::Json,
@@ -32,13 +30,14 @@ impl Language {
         }
     }
 
-    /// Whether its lines have an order of what belongs to what.
+    /// Whether the language has nested blocks that a viewer can fold.
     pub fn folds(self) -> bool {
         matches!(self, Self::Json | Self::Yaml)
     }
 }
 
-/// The end of a text in double quotes that starts at `start`: behind the closing quote, or of the line.
+/// Returns the offset just past the double-quoted string that starts at `start`, or the line's length if the string is
+/// unterminated.
 pub fn quoted(line: &str, start: usize) -> usize {
     let bytes = line.as_bytes();
     let mut at = start + 1;

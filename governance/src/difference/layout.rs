@@ -1,13 +1,12 @@
-//! JSON with every value on a line of its own.
+//! Pretty-prints JSON with one value per line.
 //!
-//! Every word stays as it was written, a key that stands twice stands twice, and numbers keep their digits: a
-//! text is only laid out anew, so that what is approved is what is read.
+//! Tokens are copied verbatim, so duplicate keys and the digits of numbers are preserved. Approvers must see exactly
+//! the payload that they approve.
 
 use super::language::Language;
 
-/// The deepest nesting that is laid out.
 const DEPTH_MOST: usize = 128;
-/// The largest result, in bytes: indentation may grow a text.
+/// Limits the output, because indentation can make a text much larger.
 const BYTES_MOST: usize = 24 * 1024 * 1024;
 
 enum Value<'a> {
@@ -16,8 +15,8 @@ enum Value<'a> {
     Fields(Vec<(&'a str, Value<'a>)>),
 }
 
-/// The text laid out, on request with the keys of each object in order; `None` where it is no JSON, or too deep or
-/// too large to be laid out.
+/// Pretty-prints JSON, optionally sorting object keys. Returns `None` if the text isn't JSON, or is too deep or too
+/// large.
 pub fn laid_out(text: &str, in_order: bool) -> Option<String> {
     let mut reader = Reader { text, at: 0, in_order };
     let value = reader.value(0)?;
@@ -30,7 +29,8 @@ pub fn laid_out(text: &str, in_order: bool) -> Option<String> {
     Some(out)
 }
 
-/// Two texts as [`laid_out`], their keys in order, so that neither is a difference. `None` unless both are JSON.
+/// Pretty-prints both texts with sorted keys, so that a diff ignores formatting and key order. Returns `None` unless
+/// both are JSON.
 pub fn laid_out_alike(before: &str, after: &str, language: Language) -> Option<(String, String)> {
     let in_order = |text: &str| (language == Language::Json).then(|| laid_out(text, true)).flatten();
     in_order(before).zip(in_order(after))

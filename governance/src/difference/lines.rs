@@ -1,31 +1,30 @@
-//! A text by its lines, of which a large one has many.
+//! A compact index of the lines in a text, which can be very large.
 
-/// How a line ends.
+/// A line's ending, relative to the dominant ending in its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum End {
-    /// As most lines of its text do.
+    /// The ending that most lines in the text have.
     Usual,
-    /// With the other one of `\n` and `\r\n`.
+    /// The less common of `\n` and `\r\n`.
     Other,
-    /// With the text.
+    /// The last line of a text that doesn't end with a line break.
     None,
 }
 
-/// Where the lines of a text begin.
+/// A text with the byte offsets of its lines.
 #[derive(Clone, Debug)]
 pub struct Lines<'a> {
     text: &'a str,
-    /// The end of the text last.
+    /// The start offset of each line, followed by the length of the text.
     starts: Vec<u32>,
-    /// Most lines end with `\r\n`.
+    /// Whether most lines end with `\r\n`.
     windows: bool,
-    /// Any line ends.
     ends: bool,
 }
 
 impl<'a> Lines<'a> {
     pub fn of(text: &'a str) -> Self {
-        // No payload has four gigabytes.
+        // Payloads are far smaller than 4 GB, so offsets fit in a `u32`.
         let place = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
         let breaks = text.bytes().filter(|byte| *byte == b'\n').count();
         let mut starts = Vec::with_capacity(breaks + 2);
@@ -37,17 +36,16 @@ impl<'a> Lines<'a> {
         Self { text, starts, windows: text.matches("\r\n").count() * 2 > breaks, ends: breaks > 0 }
     }
 
-    /// How many there are.
     pub fn len(&self) -> usize {
         self.starts.len() - 1
     }
 
-    /// Where a line begins, in bytes.
+    /// Returns the byte offset of a line.
     pub fn start(&self, line: usize) -> usize {
         self.starts[line] as usize
     }
 
-    /// A line without its end.
+    /// Returns a line's text and its ending.
     pub fn line(&self, line: usize) -> (&'a str, End) {
         let whole = &self.text[self.start(line)..self.start(line + 1)];
         let Some(line) = whole.strip_suffix('\n') else { return (whole, End::None) };
@@ -59,17 +57,16 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// The lines in a range, without their ends.
+    /// Returns the lines in a range, without their endings.
     pub fn texts(&self, range: std::ops::Range<usize>) -> Vec<&'a str> {
         range.map(|line| self.line(line).0).collect()
     }
 
-    /// How most lines end, by name; `None` where none does.
+    /// Returns "CRLF" or "LF", or `None` if the text has no line breaks.
     pub fn usual(&self) -> Option<&'static str> {
         self.ends.then_some(if self.windows { "CRLF" } else { "LF" })
     }
 
-    /// How a line ends that ends otherwise, by name.
     pub fn other(&self) -> &'static str {
         if self.windows { "LF" } else { "CRLF" }
     }

@@ -1,18 +1,18 @@
-//! What differs between a removed line and the added one beside it, word by word.
+//! A word-level diff between a removed line and the added line that it's paired with.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::Range;
 
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 
-/// The most words of a line that are compared one by one; of longer ones, all between what both begin and end with differs.
+/// The maximum number of words to diff. Above it, everything between the common prefix and suffix is marked as changed.
 const WORDS_MOST: usize = 400;
-/// How much of a line tells how much it is like another, in bytes.
+/// The length of the line prefix that is used to estimate similarity.
 const LOOK: usize = 2_048;
-/// How alike two lines are, out of 100, when one is a new version of the other.
+/// The similarity at which one line counts as a new version of another.
 const ALIKE: usize = 40;
 
-/// The words of a text: letters and digits together, spaces together, everything else alone.
+/// Splits a text into runs of word characters, runs of whitespace, and single other characters.
 fn words(text: &str) -> Vec<&str> {
     let class = |c: char| match c {
         c if c.is_alphanumeric() || c == '_' => 1,
@@ -35,7 +35,7 @@ fn words(text: &str) -> Vec<&str> {
     words
 }
 
-/// What tells how much a line is like another: its words, as numbers in order.
+/// Returns the sorted hashes of a line's words, for [`similarity`].
 pub fn looks(line: &str) -> Vec<u64> {
     let head = &line[..line.floor_char_boundary(LOOK)];
     let number = |word: &str| {
@@ -48,7 +48,7 @@ pub fn looks(line: &str) -> Vec<u64> {
     looks
 }
 
-/// How alike two lines are, out of 100; 0 where they are so little alike that neither is a version of the other.
+/// Returns the similarity of two fingerprints in percent, or 0 if it's below [`MIN_SIMILARITY_PERCENT`].
 pub fn alike(one: &[u64], other: &[u64]) -> usize {
     let (mut a, mut b, mut common) = (0, 0, 0_usize);
     while a < one.len() && b < other.len() {
@@ -63,8 +63,8 @@ pub fn alike(one: &[u64], other: &[u64]) -> usize {
     if alike >= ALIKE { alike } else { 0 }
 }
 
-/// The stretches of each line that the other one does not have; none where the lines are too little alike for
-/// that to say anything.
+/// Returns the changed byte ranges in the old and the new line. Both are empty if the lines are too different for
+/// highlighting to help.
 pub fn marks(before: &str, after: &str) -> (Vec<Range<usize>>, Vec<Range<usize>>) {
     if alike(&looks(before), &looks(after)) == 0 {
         return Default::default();
@@ -90,7 +90,7 @@ pub fn marks(before: &str, after: &str) -> (Vec<Range<usize>>, Vec<Range<usize>>
     (stretches(&old, &differs.0), stretches(&new, &differs.1))
 }
 
-/// Runs of words as bytes of the line; runs with nothing but a space between them are one.
+/// Converts ranges of words to byte ranges. Merges ranges that only whitespace separates.
 fn stretches(words: &[&str], runs: &[Range<usize>]) -> Vec<Range<usize>> {
     let mut bytes = Vec::with_capacity(words.len() + 1);
     bytes.push(0);
@@ -142,7 +142,6 @@ mod tests {
     }
 
     proptest! {
-        /// What is not marked is the same on both sides.
         #[test]
         fn without_its_marks_a_line_is_like_the_other(before in "[ab :é]{0,30}", after in "[ab :é]{0,30}") {
             let (old, new) = marks(&before, &after);

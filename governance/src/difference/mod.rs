@@ -1,14 +1,13 @@
-//! What differs between two texts, line by line, and which of it is secret. Pages show all of it, messages the few most
-//! telling changes.
+//! Line diffs of payloads, with secret redaction. Pages show the full diff, and notifications show a short summary.
 //!
-//! | file | what it decides |
+//! | item | purpose |
 //! |---|---|
-//! | [`Language`] | what a text is written in |
-//! | [`laid_out`] | JSON with every value on a line |
-//! | [`compare()`], [`patch`] | the lines of two texts beside each other; a text that is a difference itself |
-//! | [`marks()`] | which words of a changed line differ |
-//! | [`secrets()`] | what is hidden until somebody asks for it |
-//! | [`telling_changes`] | a summary without secrets, for email and chat |
+//! | [`Language`] | the syntax of a text |
+//! | [`pretty_print_json`] | formats JSON with one value per line |
+//! | [`compare()`], [`patch`] | diffs two texts side by side, or parses an existing diff |
+//! | [`changed_ranges`] | finds the changed words within a line |
+//! | [`find_secrets`] | finds secrets, which stay masked until someone reveals them |
+//! | [`summarize_changes`] | builds a summary without secrets, for email and chat |
 
 mod compare;
 mod language;

@@ -1,15 +1,14 @@
-//! Which added line stands beside which removed one.
+//! Pairs removed lines with similar added lines for a side-by-side diff.
 
 use super::marks::{alike, looks};
 
-/// How many comparisons of two lines a whole diff may cost.
 pub const COMPARISONS_MOST: usize = 500_000;
-/// How many comparisons one run of changed lines may cost.
+/// The maximum number of line comparisons for one run of changed lines.
 const RUN_MOST: usize = 2_500;
 
-/// Removed and added lines of one run beside each other: in their order, so that what stands side by side is as
-/// alike as can be, and everything left over beside each other as it comes. Takes what it costs off `budget`; a run
-/// that it does not cover is taken in order.
+/// Pairs the removed and added lines of one run, preserving their order and maximizing similarity. The remaining lines
+/// are paired by position. Subtracts the number of comparisons from `budget`. A run that is too expensive is paired
+/// entirely by position.
 pub fn pairs(removed: &[&str], added: &[&str], budget: &mut usize) -> Vec<(Option<usize>, Option<usize>)> {
     let cost = removed.len().saturating_mul(added.len());
     let fixed = if removed.len().min(added.len()) > 1 || (cost > 0 && removed.len() != added.len()) {
@@ -37,12 +36,12 @@ pub fn pairs(removed: &[&str], added: &[&str], budget: &mut usize) -> Vec<(Optio
     rows
 }
 
-/// The pairs, in order, that are most alike in all.
+/// Returns the order-preserving pairs with the highest total similarity.
 fn most_alike(removed: &[&str], added: &[&str]) -> Vec<(usize, usize)> {
     let (old, new): (Vec<_>, Vec<_>) =
         (removed.iter().map(|line| looks(line)).collect(), added.iter().map(|line| looks(line)).collect());
     let width = new.len() + 1;
-    // best[i * width + j]: how alike the lines from i and j on can be made.
+    // best[i * width + j] is the highest total similarity of `old[i..]` and `new[j..]`.
     let mut best = vec![0; (old.len() + 1) * width];
     let mut likeness = vec![0; old.len() * new.len()];
     for i in (0..old.len()).rev() {

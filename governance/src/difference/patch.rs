@@ -1,15 +1,14 @@
-//! A text that is a difference: a unified one, or one that `diff` or helm writes without places.
+//! Parses payloads that are already diffs: unified diffs, and output of `diff` or helm without hunk headers.
 
 use super::compare::{Row, Side};
 use super::language::Language;
 use super::pairs::{COMPARISONS_MOST, pairs};
 
-/// A line of the text.
 #[derive(Clone, Copy)]
 struct Line<'a> {
-    /// From 1.
+    /// The 1-based line number.
     at: usize,
-    /// Where it begins, in bytes.
+    /// The byte offset in the text.
     start: usize,
     text: &'a str,
 }
@@ -23,13 +22,13 @@ fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
     })
 }
 
-/// The rows of a difference; `None` for another text. `strict` asks for more, as a text needs that does not say what it
-/// is: the names of files, or the headings of a tool.
+/// Parses a diff into rows, or returns `None` if the text isn't a diff. Set `strict` if the text isn't declared to be a
+/// diff: it must then contain file names or a diff tool's headings.
 pub fn parse(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
     if text.starts_with("@@ -") || text.contains("\n@@ -") { unified(text, strict) } else { signed(text, strict) }
 }
 
-/// A unified difference, where its parts have the lengths that they announce.
+/// Parses a unified diff. Returns `None` if a hunk's length doesn't match its header.
 fn unified(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
     let mut reader = Reader::default();
     let mut lines = lines(text);
@@ -49,10 +48,10 @@ fn unified(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
     (parts > 0 && (files > 0 || !strict)).then_some(reader.rows)
 }
 
-/// What helm writes: headings, and below them whole objects, each line with a sign. Or what `diff` writes by itself:
-/// `12c12`, then the old lines behind `<` and the new ones behind `>`.
+/// Parses helm output (headings, then whole objects with a sign on each line) or the default format of `diff` (`12c12`,
+/// then old lines after `<` and new lines after `>`).
 fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
-    // The signs of a Terraform plan are indented, and `-/+` isn't a removed line.
+    // Don't parse Terraform plans: their signs are indented, and `-/+` isn't a removed line.
     if super::terraform::totals(&crate::terminal::uncoloured(text)).next().is_some() {
         return None;
     }
@@ -68,7 +67,7 @@ fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
         arrow |= text.starts_with("< ") || text.starts_with("> ");
         any |= text.starts_with(['+', '-']);
     }
-    // Where there are both, the arrows are text of helm's objects.
+    // In helm output, `<` and `>` are part of the objects' text.
     let arrows = plain && arrow && !helm;
     if !(helm || arrows || named || (any && !strict)) {
         return None;
@@ -99,7 +98,7 @@ fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
                 removed.push(side);
             }
             '+' => added.push(side),
-            // Between the old lines and the new ones.
+            // Skip the separator between old and new lines.
             _ if arrows && line.text.trim_end() == "---" => {}
             sign => {
                 reader.run(&mut removed, &mut added);
@@ -111,12 +110,12 @@ fn signed(text: &str, strict: bool) -> Option<Vec<Row<'_>>> {
     Some(reader.rows)
 }
 
-/// `--- a/app.conf`, and below it `+++ b/app.conf`
+/// Whether two lines are a file header, such as `--- a/app.conf` followed by `+++ b/app.conf`.
 fn names_files(old: &str, new: &str) -> bool {
     old.starts_with("--- ") && new.starts_with("+++ ")
 }
 
-/// `12c12`, `3,4d2`, `7a8,9`
+/// Whether a line is a `diff` change command, such as `12c12`, `3,4d2` or `7a8,9`.
 fn is_command(line: &str) -> bool {
     let range = |text: &str| {
         let mut numbers = text.split(',');
@@ -126,14 +125,14 @@ fn is_command(line: &str) -> bool {
     line.split_once(['a', 'c', 'd']).is_some_and(|(old, new)| range(old) && range(new))
 }
 
-/// Where a part stands in both texts: from which line, how many.
+/// The first line number and the line count of a hunk, in the old and the new text.
 #[derive(Clone, Copy)]
 struct Place {
     old: (usize, usize),
     new: (usize, usize),
 }
 
-/// `@@ -1,4 +1,5 @@ anything`
+/// Parses a line such as `@@ -1,4 +1,5 @@ context`.
 fn place(line: &str) -> Option<Place> {
     let (old, rest) = line.strip_prefix("@@ -")?.split_once(" +")?;
     let (new, _) = rest.split_once(" @@")?;
@@ -147,6 +146,7 @@ fn place(line: &str) -> Option<Place> {
 struct Reader<'a> {
     rows: Vec<Row<'a>>,
     language: Language,
+    /// The number of line comparisons left for pairing lines.
     budget: usize,
 }
 
@@ -157,7 +157,7 @@ impl Default for Reader<'_> {
 }
 
 impl<'a> Reader<'a> {
-    /// A line without its sign.
+    /// Builds a diff line, stripping a sign of `sign_len` bytes.
     fn side(&self, line: Line<'a>, number: usize, sign: usize) -> Side<'a> {
         let (start, text) = (line.start + sign, line.text.get(sign..).unwrap_or_default());
         Side { number, anchor: ('L', line.at), start, text, language: self.language, end: None }
@@ -168,7 +168,7 @@ impl<'a> Reader<'a> {
         self.rows.push(Row::Note(side));
     }
 
-    /// The lines of one part.
+    /// Reads the lines of one hunk. Returns `None` if they don't match the header.
     fn part(&mut self, place: Place, lines: &mut impl Iterator<Item = Line<'a>>) -> Option<()> {
         let (mut old, mut new) = (place.old.0, place.new.0);
         let old_end = old.checked_add(place.old.1)?;
@@ -179,7 +179,7 @@ impl<'a> Reader<'a> {
             let sign = line.text.split_at_checked(1).map_or(" ", |(sign, _)| sign);
             match sign {
                 "-" => {
-                    // An added line before a removed one ends the run: their order is kept.
+                    // A removed line after an added one starts a new run, to preserve their order.
                     if !added.is_empty() {
                         self.run(&mut removed, &mut added);
                     }
@@ -206,7 +206,7 @@ impl<'a> Reader<'a> {
         (old == old_end && new == new_end).then_some(())
     }
 
-    /// Puts a run of removed and added lines beside each other.
+    /// Pairs the pending removed and added lines, appends them as rows, and clears both lists.
     fn run(&mut self, removed: &mut Vec<Side<'a>>, added: &mut Vec<Side<'a>>) {
         let texts = |sides: &[Side<'a>]| sides.iter().map(|side| side.text).collect::<Vec<_>>();
         let beside = pairs(&texts(removed), &texts(added), &mut self.budget);

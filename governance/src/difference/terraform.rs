@@ -1,11 +1,11 @@
-//! Recognizing plans of Terraform and OpenTofu, and their totals.
+//! Extracts the totals from Terraform and OpenTofu plans.
 
 use serde::Deserialize;
 
 const OPERATIONS: [&str; 6] = ["import", "add", "change", "destroy", "forget", "invoke"];
 
-/// The lines such as "Plan: 1 to add, 0 to change, 2 to destroy." of an uncoloured text. It has several if it holds several
-/// plans.
+/// Returns the lines such as "Plan: 1 to add, 0 to change, 2 to destroy", one per plan in the text. The text must have
+/// no ANSI colour codes.
 pub(super) fn totals(text: &str) -> impl Iterator<Item = &str> {
     let is_count = |part: &str| {
         let (count, operation) = part.split_once(" to ").unwrap_or_default();
@@ -31,7 +31,7 @@ struct Change {
     importing: Option<serde::de::IgnoredAny>,
 }
 
-/// The same line for the output of `show -json`.
+/// Builds the totals line from the output of `terraform show -json`.
 pub(super) fn totals_of_json(text: &str) -> Option<String> {
     let plan: JsonPlan = serde_json::from_str(text).ok()?;
     let changes = || plan.resource_changes.iter().map(|resource| &resource.change);

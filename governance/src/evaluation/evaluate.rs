@@ -1,4 +1,4 @@
-//! Whether the approvals on a request satisfy a policy (docs/rules.md, section 5).
+//! Checks whether a request's approvals satisfy a policy (docs/rules.md, section 5).
 
 use super::matching::distinct_teams;
 use super::{Finding, Rule};
@@ -8,12 +8,12 @@ use crate::policy::approvals::NeededApprovals;
 use crate::policy::quorum::a;
 use crate::policy::{Approval, Policy};
 
-/// A part of its quorum that a policy still needs.
+/// A requirement of a policy's quorum that isn't met yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Missing {
-    /// So many more approvals.
+    /// The number of approvals still needed.
     Approvals(usize),
-    /// Approvals from so many more teams; the second is how many stand already.
+    /// The number of distinct teams still needed, and the number already represented.
     DistinctTeams(usize, usize),
     /// An approval by this member.
     User(MemberId),
@@ -24,7 +24,8 @@ pub enum Missing {
 }
 
 impl Missing {
-    /// By itself, in a few words: "2 approvals", "1 approval from SRE". [`PolicyVerdict::needs`] says all parts together.
+    /// Describes this requirement: "2 approvals", "1 approval from SRE". [`PolicyVerdict::describe_missing`] describes
+    /// all of them together.
     pub fn says(&self, roster: &Roster) -> String {
         match *self {
             Self::Approvals(count) => t!(policy.approvals, count),
@@ -37,26 +38,27 @@ impl Missing {
     }
 }
 
-/// Where a policy stands on a request.
+/// The result of evaluating one policy against a request's approvals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PolicyVerdict {
     pub policy: TemplateId,
     pub satisfied: bool,
-    /// The members whose approval counts for this policy now, whoever gave it.
+    /// The members whose approval currently counts for this policy, including approvals given by their delegates.
     pub counted: Vec<MemberId>,
-    /// What it still needs; empty exactly when satisfied.
+    /// The unmet requirements. Empty if and only if the policy is satisfied.
     pub missing: Vec<Missing>,
-    /// The same as a tree of reasons.
+    /// The explanation of the verdict, as a tree of reasons.
     pub finding: Finding,
 }
 
 impl PolicyVerdict {
-    /// What it still needs, in a few words: "2 approvals, including 1 from SRE". `None` if it is satisfied.
+    /// Describes the unmet requirements: "2 approvals, including 1 from SRE". Returns `None` if the policy is
+    /// satisfied.
     pub fn needs(&self, policy: &Policy, roster: &Roster) -> Option<String> {
         self.needed(policy, roster).phrase()
     }
 
-    /// The approvals that it still needs, by the names of now.
+    /// Returns the unmet requirements, with the current names of members, teams and roles.
     pub fn needed(&self, policy: &Policy, roster: &Roster) -> NeededApprovals {
         let approvers = policy.template.approvers_in_words(roster);
         let mut needed = NeededApprovals { approvers, ..NeededApprovals::default() };
@@ -73,9 +75,9 @@ impl PolicyVerdict {
     }
 }
 
-/// Evaluates a policy over approvals, by the roster as it is: one counts only while the member whose it is is
-/// active and eligible for this policy, and once, also where a delegate gave it as well ([`Approval::eligibility`]).
-/// `requester` is `None` where no request is meant.
+/// Evaluates a policy against approvals, using the current roster. An approval counts only while its member is active
+/// and eligible for the policy ([`Approval::eligibility`]). Each member counts once, even if their delegate also
+/// approved. Pass `None` as `requester` to evaluate without a specific request.
 pub fn evaluate(
     policy: &Policy,
     approved: impl IntoIterator<Item = impl Into<Approval>>,
@@ -142,9 +144,10 @@ pub fn evaluate(
     }
 }
 
+/// Collects the findings and the unmet requirements while a quorum is evaluated.
 struct Tally<'a> {
     roster: &'a Roster,
-    /// The approvals that count.
+    /// The approvals that count for the policy.
     given: &'a [Approval],
     missing: Vec<Missing>,
     findings: Vec<Finding>,

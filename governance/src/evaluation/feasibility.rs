@@ -1,8 +1,8 @@
-//! Whether the present members could satisfy a policy at all (docs/rules.md, section 5).
+//! Checks whether the current members could satisfy a policy at all (docs/rules.md, section 5).
 //!
-//! More approvals never un-satisfy a policy, so the question has an exact and short answer: let
-//! everyone who is eligible approve, and see what is still missing. That holds for several
-//! policies together as well: they can all be satisfied exactly when each of them can.
+//! Adding approvals never makes a satisfied policy unsatisfied. So the check is exact and cheap: assume that every
+//! eligible member approves, and see what's still missing. For the same reason, several policies can be satisfied
+//! together if and only if each one can be.
 
 use super::supply::Supply;
 use crate::ids::MemberId;
@@ -13,18 +13,18 @@ use crate::policy::Policy;
 use crate::policy::approvers::eligibility;
 use std::collections::BTreeMap;
 
-/// Whether a policy can be satisfied, and if not the smallest reasons why not.
+/// Whether a policy can be satisfied, with the minimal reasons if it can't.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Feasibility {
     pub feasible: bool,
-    /// "needs 1 more member of SRE"; empty when feasible.
+    /// Reasons such as "needs 1 more member of SRE". Empty if the policy is feasible.
     pub reasons: Vec<String>,
 }
 
-/// Decides it for a request by `requester`, or for requests in general when `None`. Takes at most
-/// members × memberships steps, and once for each roster.
+/// Checks feasibility for a request by `requester`, or for requests in general if it's `None`. Takes at most members ×
+/// memberships steps. The result is cached per roster.
 pub fn feasibility(policy: &Policy, requester: impl Into<Requesters>, roster: &Roster) -> Feasibility {
-    // Only an eligible requester makes a difference.
+    // The requester only affects the result if they're an eligible approver.
     let requester = roster.counted_requesters(requester).filter(|id| eligibility(policy, id, None, roster).holds());
     let work = || Supply::new(policy, roster).reasons(requester);
     let question = (policy.id, policy.version, Asked::Reasons(requester));
@@ -32,16 +32,16 @@ pub fn feasibility(policy: &Policy, requester: impl Into<Requesters>, roster: &R
     Feasibility { feasible: reasons.is_empty(), reasons }
 }
 
-/// The members who may open requests and whose requests nobody could finish, with the reasons.
+/// Returns the members who can open requests but whose requests could never be approved, with the reasons.
 ///
-/// Exact over every possible requester: only an eligible one is missed by the policy, and for the
-/// distinct teams only one who stands for a team in a best assignment, of whom there are at most
-/// as many as teams. Takes at most teams × members × memberships steps.
+/// The result is exact. Excluding a requester only matters if they're eligible. For distinct teams, it only matters if
+/// they represent a team in a maximum matching, which has at most one member per team. Takes at most teams × members ×
+/// memberships steps.
 pub fn for_every_requester(policy: &Policy, roster: &Roster) -> Vec<(MemberId, Vec<String>)> {
     newly_impossible(&Supply::new(policy, roster), roster, |_| true)
 }
 
-/// The same for those requesters whom `among` admits.
+/// Like [`blocked_requesters`], but only checks the requesters for which `include` returns true.
 pub(crate) fn newly_impossible(
     supply: &Supply<'_>,
     roster: &Roster,
@@ -56,18 +56,18 @@ pub(crate) fn newly_impossible(
     openers.filter(|id| among(*id)).map(reasons).filter(|(_, reasons)| !reasons.is_empty()).collect()
 }
 
-/// What of a policy nobody could finish, over every possible requester.
+/// The feasibility of a policy across all possible requesters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Outlook {
-    /// Why nobody could finish it whoever asks; empty when somebody could.
+    /// The reasons why the policy can't be satisfied for any requester. Empty if it can be for some.
     pub infeasible: Vec<String>,
-    /// A sentence for those requesters who would wait in vain although others would not; empty
-    /// where nobody's requests could be finished.
+    /// Sentences that name the requesters whose requests could never be approved, although others' could. Empty if the
+    /// policy is infeasible for everyone.
     pub in_vain: Vec<String>,
 }
 
-/// Looks at a policy for requests in general, and then for every possible requester. Takes as long as
-/// [`for_every_requester`].
+/// Checks a policy's feasibility in general, and then for each possible requester. Costs as much as
+/// [`blocked_requesters`].
 pub fn outlook(policy: &Policy, roster: &Roster) -> Outlook {
     let infeasible = feasibility(policy, None, roster).reasons;
     if !infeasible.is_empty() {
@@ -78,8 +78,8 @@ pub fn outlook(policy: &Policy, roster: &Roster) -> Outlook {
     Outlook { infeasible, in_vain: roster.memos().outlooks.recall(question, policy, work).to_vec() }
 }
 
-/// "Requests from Ana or Bo can't be approved: needs 1 more member of SRE", one sentence for all who share their
-/// reasons.
+/// Returns one sentence per group of requesters with the same reasons: "Requests from Ana or Bo can't be approved:
+/// needs 1 more member of SRE".
 pub(crate) fn in_vain(requesters: &[(MemberId, Vec<String>)], roster: &Roster) -> Vec<String> {
     let mut by_reasons: BTreeMap<&[String], Vec<&str>> = BTreeMap::new();
     for (id, reasons) in requesters {

@@ -1,4 +1,4 @@
-//! Who could finish what is open, as places to fill: "Ana, one of SRE, and one tech-lead".
+//! Suggests approvers who could complete a request, as slots to fill: "Ana, one of SRE, and one tech-lead".
 
 use super::smallest::{Kind, Problem, State, solve};
 use crate::ids::MemberId;
@@ -7,33 +7,33 @@ use crate::people::{Requesters, Roster};
 use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 
-/// A smallest set of members whose approvals finish what is open, and who could stand in for them.
+/// A smallest set of members whose approvals would satisfy all policies, with their possible substitutes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finish {
-    /// One such set. Empty where nothing is open.
+    /// The suggested members. Empty if all policies are already satisfied.
     pub members: Vec<MemberId>,
-    /// The same as places to fill.
+    /// The suggestion as slots, each with the members who could fill it.
     pub slots: Vec<Slot>,
-    /// Whether no smaller set finishes it (see [`super::Smallest`]).
+    /// Whether the set is proven to be the smallest (see [`super::Smallest`]).
     pub proven: bool,
 }
 
-/// A place, or several alike, in a set that finishes.
+/// One position, or several equivalent positions, in a suggested set of approvers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Slot {
-    /// How many members stand here.
+    /// The number of approvals needed for this slot.
     pub count: usize,
-    /// Everyone who could stand here while the other slots stay as proposed: any `count` of them
-    /// finish it.
+    /// The candidates. Any `count` of them complete the request, if the other slots are filled as suggested.
     pub from: Vec<MemberId>,
-    /// Whether the `count` of them must stand for as many different teams.
+    /// Whether the chosen members must represent `count` distinct teams.
     pub different_teams: bool,
-    /// "Ana", "Ana or Bo", "one of Ana, Bo or Cy", "one of SRE", "one tech-lead", "any 2 of Ana, Bo and 14 others".
+    /// A description such as "Ana", "Ana or Bo", "one of Ana, Bo or Cy", "one of SRE", "one tech-lead" or "any 2 of
+    /// Ana, Bo and 14 others".
     pub says: String,
 }
 
 impl Finish {
-    /// All of them: "Ana, one of SRE, and one tech-lead". Empty where nothing is open.
+    /// Describes all slots: "Ana, one of SRE, and one tech-lead". Empty if there are none.
     pub fn says(&self) -> String {
         let mut says: Vec<&str> = self.slots.iter().map(|slot| slot.says.as_str()).collect();
         let Some(last) = says.pop() else { return String::new() };
@@ -48,9 +48,8 @@ impl Finish {
     }
 }
 
-/// The smallest set of active members whose approvals, added to `approved`, satisfy every one of
-/// `policies` on a request by `requester`; `None` where nobody's do. See [`super::smallest`] for
-/// the complexity.
+/// Finds the smallest set of active members whose approvals, added to `approved`, satisfy all `policies` on a request
+/// by `requester`. Returns `None` if there is no such set. See [`super::smallest`] for the complexity.
 pub fn finish(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -72,19 +71,19 @@ struct Places<'a> {
     problem: &'a Problem,
     approved: &'a BTreeSet<Approval>,
     roster: &'a Roster,
-    /// All picks.
+    /// The search state with all suggested members picked.
     state: State,
     proposed: BTreeSet<MemberId>,
 }
 
 impl Places<'_> {
-    /// The slots, the narrower ones first.
+    /// Builds the slots, sorted by their number of candidates, fewest first.
     fn slots(&self) -> Vec<Slot> {
         let mut groups: Vec<usize> = self.state.picks.clone();
         groups.sort_unstable();
         groups.dedup();
         let mut slots = Vec::new();
-        // Picks that serve the same needs may be alike enough to be told in one.
+        // Picks that serve the same needs can sometimes be merged into one slot.
         while let Some(first) = groups.first() {
             let serves = &self.problem.peers[*first].serves;
             let (same, others): (Vec<usize>, Vec<usize>) =
@@ -100,7 +99,7 @@ impl Places<'_> {
         slots
     }
 
-    /// A slot for each pick of a group of peers.
+    /// Builds one slot for each member picked from a peer group.
     fn alone(&self, peers: usize) -> Vec<Slot> {
         let mut picks = self.state.picks.clone();
         picks.remove(picks.iter().position(|pick| *pick == peers).unwrap_or_default());
@@ -110,7 +109,7 @@ impl Places<'_> {
         let here = self.problem.peers[peers].members.iter().take(self.state.taken(peers));
         here.map(|here| {
             let from = stand_ins.iter().chain([here]).copied().collect();
-            // Whether it is everybody of a team or role that is open.
+            // Check whether the candidates are exactly the members of a required team or role.
             let whole = open.iter().find_map(|need| {
                 let kind = self.problem.needs[*need].kind;
                 let all = self.members_of(&self.problem.needs[*need].servers);
@@ -122,8 +121,8 @@ impl Places<'_> {
         .collect()
     }
 
-    /// One slot for all picks of these groups, which serve the same needs, if any as many of those
-    /// who fit do as well as they; `alone` are the slots that they have one by one.
+    /// Merges the picks from `groups`, which serve the same needs, into one slot if all candidates are interchangeable.
+    /// `single_slots` are the picks' individual slots.
     fn joined(&self, same: &[usize], alone: &[Slot]) -> Option<Slot> {
         let count = alone.len();
         let serves = &self.problem.peers[*same.first()?].serves;
@@ -136,13 +135,13 @@ impl Places<'_> {
         if different_teams && (teams.clone().any(|need| rest.left[*need] != count) || self.teams_overlap(&from)) {
             return None;
         }
-        // Whoever could stand in for one of them alone must not go unnamed.
+        // The merged slot must include every candidate of the individual slots.
         let named = alone.iter().flat_map(|slot| &slot.from).all(|id| from.contains(id));
         (count > 1 && named && from.len() > count).then(|| self.slot(count, from, different_teams, None))
     }
 
-    /// Whether these are in a team of somebody else whose approval may count: then that they are of
-    /// different teams would not be all that is asked of them.
+    /// Whether a candidate shares a team with another existing or suggested approver. If so, "from different teams"
+    /// wouldn't fully describe the requirement.
     fn teams_overlap(&self, from: &BTreeSet<MemberId>) -> bool {
         let others = self.approved.iter().map(|approval| &approval.of).chain(self.proposed.difference(from));
         let teams = |id: &MemberId| self.roster.active(*id).into_iter().flat_map(|member| &member.teams);
@@ -150,7 +149,7 @@ impl Places<'_> {
         from.iter().flat_map(teams).any(|team| taken.contains(team))
     }
 
-    /// Everyone beside the proposed who serves all of these needs, after the picks of `state`.
+    /// Returns the members who aren't suggested but serve all of `needs`, given the picks in `state`.
     fn who_serves(&self, state: &State, needs: &[usize]) -> BTreeSet<MemberId> {
         let teams = state.open_teams(self.problem);
         let serves = |peers: &usize| {

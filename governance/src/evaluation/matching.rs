@@ -1,14 +1,13 @@
-//! How many different teams a set of approvers can stand for.
+//! Counts the distinct teams that a set of approvers can represent, using bipartite matching.
 
 use crate::ids::TeamId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// The size of the largest set of (member, team) pairs in which no member and no team stands
-/// twice: maximum bipartite matching by augmenting paths, never greedy.
+/// Returns the size of a maximum matching between members and their teams. Uses augmenting paths, because a greedy
+/// assignment can undercount.
 ///
-/// `teams_of` holds for each approver the teams that they are in. Takes at most
-/// teams × memberships steps.
+/// `teams_of` holds each approver's teams. Takes at most teams × memberships steps.
 pub fn distinct_teams<'a>(teams_of: impl IntoIterator<Item = &'a BTreeSet<TeamId>>) -> usize {
     let mut numbers = BTreeMap::new();
     let mut matching = Matching::default();
@@ -22,30 +21,29 @@ pub fn distinct_teams<'a>(teams_of: impl IntoIterator<Item = &'a BTreeSet<TeamId
     matching.size()
 }
 
-/// A maximum matching that grows by one member at a time. Teams are numbers from 0.
+/// A maximum matching that is built one member at a time. Teams are 0-based indexes.
 ///
-/// A member who cannot be matched is forgotten: what a set of members stands for is the rank of a
-/// transversal matroid, so one who adds nothing to a set adds nothing to a larger one either.
+/// Members who can't be matched are discarded. The matching's size is the rank of a transversal matroid, so a member
+/// who adds nothing to a set adds nothing to any superset either.
 #[derive(Clone, Debug, Default)]
 pub struct Matching {
     /// The teams of each matched member.
     teams_of: Vec<Rc<[usize]>>,
-    /// The team that each matched member stands for.
+    /// The team that each matched member represents.
     stands_for: Vec<usize>,
-    /// Who stands for each team; shorter than the number of teams while the last ones are free.
+    /// The member who represents each team. Trailing unmatched teams are left out.
     holders: Vec<Option<usize>>,
-    /// Teams through which nothing can be added any more, as far as that has been found out. Looking
-    /// for a way in vain costs each team only once.
+    /// Teams that are known to lead to no augmenting path. Each team is searched in vain at most once.
     closed: Vec<bool>,
 }
 
 impl Matching {
-    /// How many teams the members so far stand for.
+    /// Returns the number of represented teams.
     pub fn size(&self) -> usize {
         self.stands_for.len()
     }
 
-    /// Adds a member of these teams. True if the members now stand for one team more.
+    /// Adds a member of these teams. Returns whether the matching grew.
     pub fn add(&mut self, teams: &Rc<[usize]>) -> bool {
         let member = self.size();
         let (found, via) = self.path(teams);
@@ -57,7 +55,7 @@ impl Matching {
             return false;
         };
         self.teams_of.push(Rc::clone(teams));
-        // Along the path, each member moves to the next team and leaves theirs to the one before.
+        // Augment along the path: each member moves to the next team, and the previous member takes their old one.
         loop {
             let mover = via.get(&team).copied().flatten().unwrap_or(member);
             grow(&mut self.holders, team, None);
@@ -70,14 +68,14 @@ impl Matching {
         }
     }
 
-    /// Whether a member of these teams would add one.
+    /// Whether adding a member of these teams would grow the matching.
     pub fn would_add(&self, teams: &[usize]) -> bool {
         self.path(teams).0.is_some()
     }
 
-    /// The teams, of so many, through which one more can be stood for: the free ones, and those
-    /// whose holder could move on to such a team. Whoever is in none of them adds nothing, now or
-    /// later.
+    /// Returns for each of `team_count` teams whether a new member of it would grow the matching. That's true if the
+    /// team is unmatched, or if its representative can move to such a team. A member of none of these teams can never
+    /// grow the matching.
     pub fn open(&self, teams: usize) -> Vec<bool> {
         let mut open: Vec<bool> = (0..teams).map(|team| self.holder(team).is_none()).collect();
         let mut changed = true;
@@ -97,8 +95,8 @@ impl Matching {
         self.holders.get(team).copied().flatten()
     }
 
-    /// A free team that a member of `teams` can reach by moving others on, if there is one; and who
-    /// would take each team that was looked at (`None` for the new member).
+    /// Searches for an augmenting path for a new member of `teams`. Returns the unmatched team at its end, if any, and
+    /// the member who would take each visited team (`None` for the new member).
     fn path(&self, teams: &[usize]) -> (Option<usize>, BTreeMap<usize, Option<usize>>) {
         let is_open = |team: &&usize| !self.closed.get(**team).copied().unwrap_or(false);
         let mut waiting: Vec<usize> = teams.iter().filter(is_open).copied().collect();
@@ -116,7 +114,7 @@ impl Matching {
     }
 }
 
-/// Makes room for the item at `at`.
+/// Extends `items` with `filler` so that `index` is valid.
 fn grow<T: Clone>(items: &mut Vec<T>, at: usize, with: T) {
     if items.len() <= at {
         items.resize(at + 1, with);
@@ -134,7 +132,7 @@ mod tests {
 
     #[test]
     fn a_member_of_two_teams_stands_for_the_one_that_is_needed() {
-        // Greedy would let the first member take team 1 and find no team for the second.
+        // A greedy assignment would give team 1 to the first member and leave no team for the second.
         assert_eq!(distinct_teams([&teams(&[1, 2]), &teams(&[1])]), 2);
         assert_eq!(distinct_teams([&teams(&[1, 2]), &teams(&[1]), &teams(&[2])]), 2);
         assert_eq!(distinct_teams([&teams(&[1, 2]), &teams(&[1, 3]), &teams(&[1])]), 3);

@@ -1,5 +1,4 @@
-//! Whether a quorum holds, as a tree that says why; whether it can hold at all, and who would
-//! make it hold.
+//! Quorum evaluation: whether a quorum is met and why, whether it can be met at all, and whose approvals would meet it.
 
 pub mod evaluate;
 pub mod feasibility;

@@ -1,4 +1,4 @@
-//! Which requests need one member's approval.
+//! Determines which requests need a particular member's approval.
 
 use super::part::{alone, takes_part};
 use crate::ids::MemberId;
@@ -7,15 +7,14 @@ use crate::people::{Permission, Requesters, Roster};
 use crate::policy::{Approval, Approvers, Policy, Quorum};
 use std::collections::BTreeSet;
 
-/// Says of requests whether they need the approval of one member, given by themselves or by their delegate: whether it can
-/// be part of satisfying all of their policies, as [`takes_part`] decides it. Who could approve, but would change nothing,
-/// is not needed.
+/// Checks whether requests need one member's approval, given directly or by a delegate. An approval is needed if it can
+/// contribute to satisfying all of a request's policies (see [`can_contribute`]). Being eligible isn't enough.
 ///
-/// Mostly this approval alone decides it. Where it depends on others, thousands of requests are often in the same few
-/// situations: under the same policies, and approved by people whom these policies don't tell apart. Each situation is worked
-/// out once for each roster; after an approval by a delegate, each time. That the requester can't approve counts where the
-/// member or their delegate is the requester, or the requester approved. That too few others are left without them is not
-/// looked at.
+/// The approval alone usually determines the answer. Otherwise the answer is cached per roster, because thousands of
+/// requests often share the same policies and equivalent approvers. Requests with a delegated approval aren't cached.
+///
+/// The ban on self-approval is only considered if the requester is this member, their delegate, or one of the approvers
+/// so far. The check ignores whether enough approvers remain without the requester.
 #[derive(Debug)]
 pub struct Needed<'a> {
     approval: Approval,
@@ -23,13 +22,12 @@ pub struct Needed<'a> {
 }
 
 impl<'a> Needed<'a> {
-    /// By the roster as it is.
     pub fn new(approval: impl Into<Approval>, roster: &'a Roster) -> Self {
         Self { approval: approval.into(), roster }
     }
 
-    /// Whether a request by `requester` under these policies needs it after these approvals. The policies are
-    /// stored ones: a draft can differ from what its version says.
+    /// Whether a request by `requester` still needs the approval, given the `approved` ones. Pass stored policies only:
+    /// the cache is keyed by policy version, and a draft can differ from its version.
     pub fn by(&self, policies: &[&Policy], approved: &BTreeSet<Approval>, requester: impl Into<Requesters>) -> bool {
         let matters = |id: MemberId| approved.iter().chain([&self.approval]).any(|one| [one.of, one.by].contains(&id));
         let requester = self.roster.counted_requesters(requester).filter(matters);
@@ -60,7 +58,7 @@ impl<'a> Needed<'a> {
         };
         let Some(member) = peer(self.approval.of) else { return false };
         let delegate = self.approval.on_behalf_of().and_then(|_| peer(self.approval.by));
-        // The approvals of others don't count.
+        // Ignore approvals by inactive or duplicate members.
         let mut by: Vec<Peer> = approved.iter().filter_map(|approval| peer(approval.of)).collect();
         by.sort_unstable();
         let mut versions: Vec<_> = policies.iter().map(|policy| (policy.id, policy.version)).collect();
@@ -70,7 +68,7 @@ impl<'a> Needed<'a> {
     }
 }
 
-/// Whether one of these policies names a member, team or role: as required, or among its approvers.
+/// Whether any of these policies names a member, team or role, either as required or as an approver.
 fn names<T: Ord>(
     policies: &[&Policy],
     id: &T,

@@ -1,15 +1,16 @@
-//! What several policies still need, together where it is the same.
+//! Groups policies that are missing the same approvals, for display.
 
-/// What policies still need, each by name.
+/// Missing approvals, and the names of the policies that require them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Need {
-    /// In words: "2 approvals, including 1 from SRE".
+    /// A description such as "2 approvals, including 1 from SRE".
     pub missing: String,
     pub policies: Vec<String>,
 }
 
 impl Need {
-    /// Of policies with what each still needs, in their order. Satisfied ones are left out.
+    /// Groups (policy name, missing approvals) pairs by their missing approvals, preserving order. Skips satisfied
+    /// policies.
     pub fn all<'a>(policies: impl IntoIterator<Item = (&'a str, Option<String>)>) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for (name, missing) in policies {
@@ -22,8 +23,8 @@ impl Need {
         all
     }
 
-    /// Each on a line: "1 approval (Off-Hours Change Gate)", "2 approvals, including 1 from SRE (Production Deploy
-    /// Gate)". If all need the same, no policy is named.
+    /// Formats one line per group: "1 approval (Off-Hours Change Gate)", "2 approvals, including 1 from SRE (Production
+    /// Deploy Gate)". Omits the policy names if there is only one group.
     pub fn in_words(all: &[Self]) -> Vec<String> {
         match all {
             [same] => vec![same.missing.clone()],

@@ -1,4 +1,4 @@
-//! Who could still take part in finishing what is open.
+//! Finds the members whose approval can still help satisfy a request's policies.
 
 use super::smallest::{Problem, State};
 use crate::ids::MemberId;
@@ -7,16 +7,16 @@ use crate::policy::{Approval, Policy};
 use std::collections::BTreeSet;
 use std::iter::repeat_n;
 
-/// Every active member who is one of some whose approvals, added to `approved`, satisfy every one of
-/// `policies` on a request by `requester`, and who would not without them. Nobody where no set does,
-/// or where nothing is open.
+/// Returns the active members whose approval can contribute. A member contributes if some set of approvals, added to
+/// `approved`, satisfies all `policies` with them but not without them. The result is empty if the policies are already
+/// satisfied or can't be.
 ///
-/// Whoever is given does take part. Where numbers of approvals or teams are asked for, whether
-/// somebody does is a covering problem like that of [`super::smallest`], and is looked for greedily:
-/// whoever takes part in nothing but a rare arrangement of overlapping policies may be left out.
+/// Every returned member can contribute, but the result can be incomplete. With approval or team counts, this is a
+/// covering problem like [`super::smallest`], and it's solved greedily. A member who contributes only in a rare
+/// combination of overlapping policies can be missed.
 ///
-/// Alike members are looked at together. For each group and each need that it serves, the groups that serve the same are
-/// thinned out: groups × needs × missing approvals × log(groups) states.
+/// Equivalent members are checked as a group. For each group and each need that it serves, the other groups that serve
+/// the need are minimized. That visits groups × needs × missing approvals × log(groups) states.
 pub fn taking_part(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -29,8 +29,8 @@ pub fn taking_part(
     groups.flat_map(|group| problem.peers[group].members.iter().copied()).collect()
 }
 
-/// Whether one approval can take part: that of a member whom [`taking_part`] gives, or the same by their delegate, who then
-/// gives none of their own. The other groups are not looked at for their own sake.
+/// Whether one approval can contribute, as defined by [`possible_contributors`]. A delegate who gives the approval
+/// can't also give their own. Checks only the group of that member.
 pub fn takes_part(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -47,8 +47,8 @@ pub fn takes_part(
     everyone(&problem).is_some_and(|all| group_takes_part(&problem, &all, group))
 }
 
-/// The same where others don't matter: the approval finishes everything, or serves nothing that is open. `None` where
-/// they do.
+/// A fast path for [`can_contribute`]. Returns `Some(true)` if the approval alone satisfies everything, `Some(false)`
+/// if it meets no open need, and `None` if the answer depends on other members.
 pub(super) fn alone(
     policies: &[&Policy],
     approved: &BTreeSet<Approval>,
@@ -63,10 +63,10 @@ pub(super) fn alone(
     done(&problem, &[1]).then_some(true)
 }
 
-/// How many there are of each group, as far as it matters; `None` where all of them together are not enough.
+/// Returns the useful size of each group, or `None` if all groups together can't satisfy the policies.
 fn everyone(problem: &Problem) -> Option<Vec<usize>> {
     let most: usize = problem.needs.iter().map(|need| need.missing).sum();
-    // More of a group than is missing in all never help.
+    // A group never needs more members than the total number of missing approvals.
     let all: Vec<usize> = problem.peers.iter().map(|peers| peers.members.len().min(most)).collect();
     done(problem, &all).then_some(all)
 }
@@ -75,8 +75,8 @@ fn group_takes_part(problem: &Problem, all: &[usize], group: usize) -> bool {
     problem.peers[group].serves.iter().any(|need| is_last(problem, all.to_vec(), group, *need))
 }
 
-/// Whether one of a group can be the one without whom a need stays open, and with whom everything is
-/// served: `counts` says how many of each group there are, and serves everything.
+/// Whether a member of `group` can be essential for `need`: all needs are met with them, but not without them. `counts`
+/// holds the number of approvers per group, and must meet all needs.
 fn is_last(problem: &Problem, mut counts: Vec<usize>, group: usize, need: usize) -> bool {
     let mut servers = problem.needs[need].servers.as_slice();
     let least = |server: usize| usize::from(server == group);
@@ -86,10 +86,11 @@ fn is_last(problem: &Problem, mut counts: Vec<usize>, group: usize, need: usize)
         counts
     };
     if problem.needs[need].kind.is_one() {
-        // Nobody else may serve it, so all others go at once.
+        // One approval meets this need, so remove all other members who could give it.
         return done(problem, &without(&counts, servers));
     }
-    // One group after the other, as few of each as will do. Most can go, so all before the next one that stays go at once.
+    // Reduce each group in turn to its minimum. Most groups can be removed entirely, so binary search for the next
+    // required one.
     loop {
         let gone = first(0, servers.len(), |gone| !done(problem, &without(&counts, &servers[..=gone])));
         counts = without(&counts, &servers[..gone]);
@@ -106,7 +107,8 @@ fn is_last(problem: &Problem, mut counts: Vec<usize>, group: usize, need: usize)
     !done(problem, &counts)
 }
 
-/// The first number from `low` on for which something holds that holds for all after it; `high` if for none before.
+/// Binary searches `low..high` for the first number for which the monotonic `predicate` is true. Returns `high` if
+/// there is none.
 fn first(mut low: usize, mut high: usize, holds: impl Fn(usize) -> bool) -> usize {
     while low < high {
         let middle = usize::midpoint(low, high);
@@ -119,7 +121,7 @@ fn first(mut low: usize, mut high: usize, holds: impl Fn(usize) -> bool) -> usiz
     low
 }
 
-/// Whether so many of each group serve everything. Often the first few do.
+/// Whether `counts` approvers from each group meet all needs. Stops early, because the first few are often enough.
 fn done(problem: &Problem, counts: &[usize]) -> bool {
     let mut state = State::start(problem);
     let mut picks = counts.iter().enumerate().flat_map(|(group, count)| repeat_n(group, *count));

@@ -1,4 +1,4 @@
-//! From a document to the facts that decisions are taken on.
+//! Builds [`Facts`] from a policy test document.
 
 mod people;
 mod policies;
@@ -12,8 +12,7 @@ use crate::policy::PolicySet;
 use crate::resources::Directory;
 use uuid::Uuid;
 
-/// The facts of a document and what is worth a warning. What cannot be accepted goes to `errors`
-/// and is left out of the facts.
+/// Returns a document's facts and warnings. Invalid entries are added to `errors` and left out of the facts.
 pub(super) fn of(document: &Document, errors: &mut Vec<Found>) -> (Facts, Vec<Found>) {
     let mut warnings = Vec::new();
     let roster = people::roster(document);
@@ -26,25 +25,23 @@ pub(super) fn of(document: &Document, errors: &mut Vec<Found>) -> (Facts, Vec<Fo
     (Facts { settings, roster, directory, policies: PolicySet { policies, bindings }.into(), sessions }, warnings)
 }
 
-/// What holds the resources, in messages.
+/// The phrase that error messages use for the source of the definitions: "this document".
 const HOLDER: &str = t!(policy_files.holder_document);
 
-/// Ids are counters: nothing here outlives the run.
+/// Returns a sequential id. These ids only exist during the test run.
 fn nth(number: usize) -> Uuid {
     Uuid::from_u128(number as u128 + 1)
 }
 
-/// That there is no such project, and which there are.
 pub(super) fn unknown_project(text: &str, directory: &Directory) -> String {
     unknown(t!(policy_files.noun_project), text, directory.projects().map(|project| project.slug.clone()))
 }
 
-/// That there is no such cluster, and which there are.
 pub(super) fn unknown_cluster(text: &str, directory: &Directory) -> String {
     unknown(t!(policy_files.noun_cluster), text, directory.clusters().map(|cluster| cluster.slug.clone()))
 }
 
-/// That there is no such thing, and which there are.
+/// Formats a "not found" message that lists the known names.
 pub(super) fn unknown(noun: &str, text: &str, known: impl Iterator<Item = String>) -> String {
     crate::policy_file::unknown(HOLDER, noun, text, known)
 }

@@ -1,4 +1,4 @@
-//! Members, and the teams and org roles that exist by being named.
+//! Builds the roster of a policy test document. Teams and org roles are created implicitly when they're named.
 
 use super::nth;
 use crate::cases::file::Document;
@@ -8,7 +8,7 @@ use crate::people::{Member, OrgRole, Permission, Roster, Team};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Teams, or org roles: they exist by being named, and names are compared as in an organization.
+/// The ids and display names of teams or org roles, keyed by normalized name.
 #[derive(Default)]
 struct Names(BTreeMap<String, (Uuid, String)>);
 
@@ -27,7 +27,6 @@ impl Names {
     }
 }
 
-/// Everyone of a document.
 pub(super) fn roster(document: &Document) -> Roster {
     let approvers = || document.policies.iter().filter_map(|policy| policy.approvers.as_ref());
     let quorums = || document.policies.iter().map(|policy| &policy.quorum);
@@ -45,7 +44,7 @@ pub(super) fn roster(document: &Document) -> Roster {
             .chain(approvers().flat_map(|approvers| &approvers.org_roles))
             .chain(quorums().flat_map(|quorum| &quorum.required_org_roles)),
     );
-    // Who holds a session may: that it is there says so.
+    // Session holders implicitly get the permission to start break-glass.
     let known: Vec<String> = document.members.iter().map(|(name, _)| name.to_owned()).collect();
     let holders: BTreeSet<&str> = (document.break_glass.iter())
         .flat_map(|session| names::find(known.iter(), &session.holder, |name| [name.as_str()]))
@@ -58,7 +57,7 @@ pub(super) fn roster(document: &Document) -> Roster {
         let both = || BTreeSet::from([Permission::RequestsOpen, Permission::RequestsReview]);
         let permissions = OrgRole {
             id: OrgRoleId(nth(roles.0.len() + number)),
-            // No policy can name it: no name holds this character.
+            // The name contains a character that names can't have, so no policy can refer to this role.
             name: t!(policy_tests.role_of_member, name),
             permissions: entry.permissions.clone().unwrap_or_else(both).into_iter().chain(holds(name)).collect(),
             built_in: false,
@@ -69,7 +68,7 @@ pub(super) fn roster(document: &Document) -> Roster {
         people.push(Member {
             id: MemberId(nth(number)),
             name: name.to_owned(),
-            // Not made of the name, so that names are compared exactly.
+            // Don't derive the email from the name, so that members are only matched by name.
             email: format!("{number}@policy-test.invalid"),
             active: entry.active,
             teams: teams.ids(&entry.teams),

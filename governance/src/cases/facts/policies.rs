@@ -1,4 +1,4 @@
-//! Policies and their bindings.
+//! Builds the policies and bindings of a policy test document.
 
 use super::{HOLDER, nth, unknown};
 use crate::cases::Found;
@@ -10,10 +10,10 @@ use crate::policy::{Binding, Policy};
 use crate::resources::Directory;
 use crate::yaml::Path;
 
-/// The policies by name; one that cannot be accepted keeps its name, so that its bindings don't fail too.
+/// Policies by name. An invalid policy is listed as `None`, so that its bindings don't cause more errors.
 pub(super) type Policies<'a> = Vec<(&'a str, Option<Policy>)>;
 
-/// The templates of a document, each as version 1.
+/// Builds the document's policies, each as version 1.
 pub(super) fn policies<'a>(
     document: &'a Document,
     roster: &Roster,
@@ -30,7 +30,7 @@ pub(super) fn policies<'a>(
         if policies.iter().any(|(other, _)| *other == name) {
             errors.push(Found::new(path.key("name"), t!(policy_tests.policy_name_twice, name)));
         } else if let Some(twin) = twin {
-            // Organizations can have such policies from before names were compared, and files that test them.
+            // Only warn, because older organizations can have policy names that differ only in case or accents.
             let message = t!(policy_tests.policy_names_alike, name, twin);
             warnings.push(Found::new(path.key("name"), message));
         }
@@ -47,7 +47,7 @@ pub(super) fn policies<'a>(
     policies
 }
 
-/// The bindings of a document, each of a policy to a place at its scope.
+/// Builds the document's bindings, and checks that each place matches its policy's scope.
 pub(super) fn bindings(
     document: &Document,
     policies: &Policies,

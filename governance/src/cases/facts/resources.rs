@@ -1,4 +1,4 @@
-//! Projects, environments and clusters.
+//! Builds the projects, environments, clusters and custom actions of a policy test document.
 
 use super::{nth, unknown};
 use crate::Timestamp;
@@ -13,7 +13,6 @@ use crate::resources::{Cluster, Directory, Environment, Freeze, Place, Project};
 use crate::yaml::Path;
 use uuid::Uuid;
 
-/// The resources of a document.
 pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directory {
     let clusters: Vec<Cluster> = (document.clusters.iter().enumerate())
         .map(|(number, (name, entry))| Cluster {
@@ -56,7 +55,7 @@ pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directo
                 name: name.to_owned(),
                 cluster: hosting.and_then(|(_, cluster)| cluster).map(|cluster| cluster.id),
                 freeze: entry.frozen.0.clone().map(|reason| Freeze {
-                    // Who froze it and when plays no part in any decision.
+                    // The time and author of a freeze don't affect any decision.
                     at: Timestamp::default(),
                     by: MemberId(Uuid::nil()),
                     reason,
@@ -68,7 +67,7 @@ pub(super) fn directory(document: &Document, errors: &mut Vec<Found>) -> Directo
     labelled.into_iter().fold(directory, |directory, (place, labels)| directory.with_labels(place, labels))
 }
 
-/// The labels that stand at a place of the document.
+/// Validates labels, and reports errors at `path`.
 fn checked(labels: &Labels, path: &Path, errors: &mut Vec<Found>) -> Labels {
     let mut wrong = FieldErrors::default();
     let labels = labels::checked(&mut wrong, "labels", labels);
@@ -76,7 +75,6 @@ fn checked(labels: &Labels, path: &Path, errors: &mut Vec<Found>) -> Labels {
     labels
 }
 
-/// The organization's own actions.
 fn actions(document: &Document, errors: &mut Vec<Found>) -> Actions {
     let mut actions: Vec<CustomAction> = Vec::new();
     for (number, body) in document.actions.iter().enumerate() {

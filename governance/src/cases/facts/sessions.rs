@@ -1,4 +1,4 @@
-//! Break-glass sessions.
+//! Builds the break-glass sessions of a policy test document.
 
 use super::{HOLDER, unknown};
 use crate::break_glass::{Grant, Session, Sessions};
@@ -11,7 +11,7 @@ use crate::yaml::Path;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// The sessions of a document. One that can never cover anything is worth a warning.
+/// Builds the document's sessions, and warns about any that can't cover a request.
 pub(super) fn sessions(
     document: &Document,
     roster: &Roster,
@@ -49,7 +49,7 @@ pub(super) fn sessions(
             ends_at: entry.until,
             end: None,
         });
-        // A session that is to be revoked lasts until then: here nobody looks at how it ended.
+        // Model a revocation as an earlier end time. Policy tests don't depend on how a session ended.
         if let (Some(at), Some(session)) = (entry.revoked_at, sessions.last_mut()) {
             session.ends_at = session.ends_at.min(at);
         }
@@ -57,6 +57,7 @@ pub(super) fn sessions(
     Sessions::new(sessions, None)
 }
 
+/// Returns the reason why a session can't cover any request, if there is one.
 fn useless(entry: &SessionEntry) -> Option<&'static str> {
     if entry.actions.is_empty() {
         Some(t!(policy_tests.session_no_action))

@@ -1,7 +1,9 @@
+//! Tests for the errors and warnings that invalid policy test files produce.
+
 use super::*;
 
-/// The file with a part replaced has one problem: where the text goes on with `at`, in that field,
-/// and told with all of these words.
+/// Asserts that replacing `part` causes exactly one error. The error must be on `field`, point to text that starts with
+/// `at`, and contain all of `fragments`.
 #[track_caller]
 fn refused(part: &str, other: &str, at: &str, field: &str, words: &[&str]) {
     let text = with(part, other);
@@ -212,7 +214,7 @@ fn what_a_policy_may_not_say_is_an_error_at_its_field() {
         &["`Istanbul`", "Did you mean Europe/Istanbul?"],
     );
     refused("endHour: 9", "endHour: 25", "25", "policies[0].conditions.endHour", &["0 to 24"]);
-    // What is absent has no place, so the place is that of the mapping that lacks it.
+    // A missing key has no position, so the error points to the enclosing mapping.
     refused("startHour: 18, ", "", "{ endHour", "policies[0].conditions.startHour", &["required"]);
     refused(
         "timezone: Europe/Istanbul",
@@ -254,7 +256,7 @@ fn a_binding_must_name_one_resource_at_the_scope_of_its_policy() {
     refused(", environment: api/production }", " }", "{ policy", "bindings[0]", &["exactly one of"]);
 }
 
-/// A session in the file.
+/// Returns a `breakGlass` section with one session, followed by the `cases:` key.
 fn session(entry: &str) -> String {
     format!("breakGlass:\n  - {entry}\ncases:\n")
 }

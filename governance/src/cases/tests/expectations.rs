@@ -1,7 +1,10 @@
+//! Tests for how policy test files check expectations and report failures.
+
 use super::*;
 use crate::cases::{Difference, Shown};
 
-/// The only case differs in one key, from this to that, for a reason with these words.
+/// Asserts that the file's only case fails on exactly one key, with these values and an explanation that contains
+/// `fragment`.
 #[track_caller]
 fn differs(text: &str, key: &str, expected: &str, came: &str, words: &str) {
     let report = report(text);
@@ -14,7 +17,7 @@ fn differs(text: &str, key: &str, expected: &str, came: &str, words: &str) {
     assert!(!case.passed());
 }
 
-/// The file, expecting this.
+/// Returns the valid file with a different `expect` value.
 fn expecting(expect: &str) -> String {
     with("{ gate: pending, state: approved }", expect)
 }

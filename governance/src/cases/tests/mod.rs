@@ -1,11 +1,11 @@
-//! What a policy test file is told: of its errors, and of expectations that were not met.
+//! Tests for running policy test files, with shared fixtures.
 
 mod errors;
 mod expectations;
 
 use super::{Problem, Report, run};
 
-/// A whole file; the tests put one thing in it wrong.
+/// A valid file that passes. Tests change one part of it at a time.
 const FILE: &str = "\
 organization: { timezone: UTC }
 members:
@@ -36,7 +36,7 @@ cases:
     expect: { gate: pending, state: approved }
 ";
 
-/// The file with a part of it replaced.
+/// Returns [`VALID_FILE`] with `part` replaced. `part` must occur exactly once.
 fn with(part: &str, other: &str) -> String {
     assert_eq!(FILE.matches(part).count(), 1, "`{part}` must stand once in the file");
     FILE.replace(part, other)

@@ -1,4 +1,4 @@
-//! JSON, in whatever layout, also where it is broken.
+//! Scans JSON for secrets. Works with any formatting, and with malformed JSON.
 
 use super::super::language::quoted;
 use super::Finder;
@@ -6,7 +6,7 @@ use super::Finder;
 pub(super) fn read(finder: &mut Finder<'_>) {
     let text = finder.text;
     let mut key = "";
-    // The keys of the mappings and lists that are open: what stands in a list has the key of the list.
+    // The keys of the open objects and arrays. Array items inherit the array's key.
     let mut around: Vec<&str> = Vec::new();
     let mut at = 0;
     while let Some(byte) = text.as_bytes().get(at) {

@@ -1,15 +1,15 @@
-//! Lines of YAML, of variables (`NAME=value`), of commands, and of what resembles them.
+//! Scans line-based text for secrets: YAML, variables (`NAME=value`), shell commands and similar formats.
 
 use std::ops::Range;
 
 use super::{Finder, Mapping, Value, hides, is_secret_name, password};
 
-/// The longest name that is looked for before an equals sign, in bytes.
+/// The maximum length of a name before an equals sign.
 const NAME_MOST: usize = 64;
-/// How far the end of a value without quotation marks is looked for, in bytes.
+/// The maximum distance to search for the end of an unquoted value.
 const VALUE_MOST: usize = 256;
 
-/// Reads all lines; those of a difference begin with a sign.
+/// Scans all lines. If `is_diff` is true, skips each line's leading sign.
 pub(super) fn read(finder: &mut Finder<'_>, difference: bool) {
     let text = finder.text;
     let mut reader = Reader { finder, secret: None, perhaps: None, in_key: false };
@@ -24,11 +24,10 @@ pub(super) fn read(finder: &mut Finder<'_>, difference: bool) {
 
 struct Reader<'a, 'b> {
     finder: &'a mut Finder<'b>,
-    /// What is indented deeper than this belongs to a secret that began above.
+    /// The indentation of the key of a multi-line secret. Lines that are indented further belong to the secret.
     secret: Option<usize>,
-    /// The same of what may turn out to be one.
+    /// Like `secret_indent`, for a value that is a secret only inside a Kubernetes Secret.
     perhaps: Option<usize>,
-    /// Within a private key.
     in_key: bool,
 }
 
@@ -65,7 +64,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Reads `key: value`, with or without the hyphen of an item; whether a secret was found.
+    /// Scans a `key: value` line, which can start with a list marker. Returns whether the value is a secret.
     fn entry(&mut self, line: &str, start: usize, indented: usize) -> bool {
         let mut column = indented;
         while line[column..].starts_with("- ") {
@@ -107,7 +106,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Reads what stands in braces on one line.
+    /// Scans a YAML flow collection (`{…}` or `[…]`) on one line.
     fn flow(&mut self, text: &str, start: usize) {
         let (mut from, mut quote) = (0, None);
         for (at, c) in text.char_indices().chain([(text.len(), ',')]) {
@@ -149,7 +148,8 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Where the secret stands that a text begins with, behind an equals sign; `near` is its beginning.
+/// Returns the range of the secret at the start of `text`, which follows an equals sign. `prefix` is the start of
+/// `text`, limited to [`MAX_VALUE_SCAN_BYTES`].
 fn assigned(text: &str, near: &str) -> Option<Range<usize>> {
     let quoted = near.chars().next().filter(|c| matches!(c, '"' | '\''));
     let length = match quoted {
@@ -158,15 +158,15 @@ fn assigned(text: &str, near: &str) -> Option<Range<usize>> {
     };
     let length = length.unwrap_or(text.len());
     let value = near.get(..length).unwrap_or(near);
-    // A comparison, or what a program asks for.
+    // Skip comparisons, function calls and values that can't be secrets.
     if near.starts_with('=') || (quoted.is_none() && value.contains('(')) || !hides(value.trim_matches(['"', '\''])) {
         return None;
     }
-    // A plan names the old value and the new one.
+    // A Terraform plan shows the old and the new value. Mask both.
     Some(0..if text[length..].starts_with(" -> ") { text.len() } else { length })
 }
 
-/// The key at the start of a text, and where its value begins.
+/// Returns the key at the start of `text`, and the offset of its value.
 fn key(text: &str) -> Option<(&str, usize)> {
     if let Some(quote) = text.chars().next().filter(|c| matches!(c, '"' | '\'')) {
         let end = 1 + text[1..].find(quote)?;
@@ -180,7 +180,6 @@ fn key(text: &str) -> Option<(&str, usize)> {
     Some((text[..colon].trim_end(), colon + 1))
 }
 
-/// A stretch of a text without the spaces around it.
 fn trimmed(text: &str, range: Range<usize>) -> Range<usize> {
     let part = &text[range.clone()];
     let start = range.start + part.len() - part.trim_start().len();

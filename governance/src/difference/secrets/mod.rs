@@ -1,7 +1,7 @@
-//! Secrets within a payload, which stay hidden until somebody asks for them.
+//! Finds secrets in a payload, so that they can be masked until someone reveals them.
 //!
-//! Found by the names of keys (`password`, `API_TOKEN`), by their place (`data` of a Kubernetes Secret) and by their look
-//! (private keys, passwords in web addresses). What is a reference, or hidden already, is none.
+//! Secrets are detected by key name (`password`, `API_TOKEN`), by position (the `data` of a Kubernetes Secret) and by
+//! format (private keys, passwords in URLs). References and already masked values aren't secrets.
 
 mod json;
 mod lines;
@@ -10,10 +10,10 @@ use std::ops::Range;
 
 use super::language::Language;
 
-/// What stands in the place of a secret, whatever its length.
+/// The text that replaces a secret of any length.
 pub const DOTS: &str = "••••••••";
 
-/// Where the secrets of a text stand, in bytes and in order; none goes over the end of a line.
+/// Returns the sorted byte ranges of a text's secrets. No range spans a line break.
 pub fn secrets(text: &str, language: Language) -> Vec<Range<usize>> {
     let mut finder = Finder { text, open: vec![Mapping::default()], found: Vec::new(), perhaps: Vec::new() };
     match language {
@@ -35,27 +35,27 @@ pub fn secrets(text: &str, language: Language) -> Vec<Range<usize>> {
     found
 }
 
-/// The part of the secrets that stands on a line that begins there, counted from its beginning.
+/// Returns the parts of `secrets` within the line at byte offset `start`, relative to the start of the line.
 pub fn on_line(secrets: &[Range<usize>], start: usize, line: &str) -> Vec<Range<usize>> {
     let first = secrets.partition_point(|secret| secret.end <= start);
     let on_line = secrets[first..].iter().take_while(|secret| secret.start < start + line.len());
     on_line.map(|secret| secret.start.saturating_sub(start)..(secret.end - start).min(line.len())).collect()
 }
 
-/// A mapping that is read.
+/// The state of a YAML mapping or JSON object that is being scanned.
 #[derive(Clone, Copy, Debug, Default)]
 struct Mapping {
-    /// How far its keys are indented.
+    /// The indentation of the mapping's keys.
     column: usize,
-    /// It is within the `data` of something that may turn out to be a Secret.
+    /// Whether the mapping is inside the `data` of an object that could turn out to be a Kubernetes Secret.
     data: bool,
-    /// It is a Secret of Kubernetes.
+    /// Whether the mapping has `kind: Secret`.
     secret: bool,
-    /// Its `name` is that of a secret, so its `value` is one.
+    /// Whether the mapping's `name` looks like a secret's name, which makes its `value` a secret.
     named: bool,
-    /// Its last key was `data` or `stringData`.
+    /// Whether the last key was `data` or `stringData`.
     at_data: bool,
-    /// How many places might have been secrets before it.
+    /// The number of candidates when the mapping was opened.
     before: usize,
 }
 
@@ -63,11 +63,11 @@ struct Finder<'a> {
     text: &'a str,
     open: Vec<Mapping>,
     found: Vec<Range<usize>>,
-    /// What is a secret if what it belongs to is a Secret, whose kind may come later.
+    /// Values that are secrets if their object turns out to be a Secret. Its `kind` can come after them.
     perhaps: Vec<Range<usize>>,
 }
 
-/// What a value is.
+/// Whether a value is a secret. A candidate is a secret only if it belongs to a Kubernetes Secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Value {
     Plain,
@@ -91,14 +91,14 @@ impl Finder<'_> {
         }
     }
 
-    /// Takes in a key before its value is known.
+    /// Records a key before its value is read.
     fn key(&mut self, key: &str) {
         if let Some(now) = self.open.last_mut() {
             now.at_data = matches!(key, "data" | "stringData");
         }
     }
 
-    /// What the value of a key would be, whatever it is.
+    /// Classifies a key's value from the key and its context alone.
     fn of_key(&self, key: &str) -> Value {
         let Some(now) = self.open.last() else { return Value::Plain };
         match (is_secret_name(key) || (key == "value" && now.named), now.data || now.at_data) {
@@ -108,7 +108,7 @@ impl Finder<'_> {
         }
     }
 
-    /// Takes in a value that is neither a mapping nor a list.
+    /// Classifies a scalar value, and records its range if it could be a secret.
     fn value(&mut self, key: &str, range: Range<usize>) -> Value {
         let text = self.text;
         let value = text[range.clone()].trim_matches(['"', '\'']);
@@ -140,7 +140,7 @@ impl Finder<'_> {
     }
 }
 
-/// Whether a key holds a secret, by its last words: `dbPassword`, `API_TOKEN`, `client-secret`.
+/// Whether a key's suffix indicates a secret: `dbPassword`, `API_TOKEN`, `client-secret`.
 fn is_secret_name(key: &str) -> bool {
     let name: String = key.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect();
     let ends = [
@@ -158,12 +158,12 @@ fn is_secret_name(key: &str) -> bool {
         "encryptionkey",
         "masterkey",
     ];
-    // These name the Secret of Kubernetes that holds one.
+    // These keys hold the name of a Kubernetes Secret, not its value.
     let refers = ["existingsecret", "pullsecret", "tlssecret"];
     ends.iter().any(|end| name.ends_with(end)) && !refers.iter().any(|end| name.ends_with(end))
 }
 
-/// Whether a value can be a secret: no word of the language, no reference to one, and not hidden already.
+/// Whether a value can be a secret. Keywords, references and already masked values can't.
 fn hides(value: &str) -> bool {
     let word = matches!(value, "" | "true" | "false" | "null" | "~" | "yes" | "no");
     let variable = value.strip_prefix('$').is_some_and(|name| !name.starts_with(|c: char| c.is_ascii_digit()));
@@ -172,7 +172,7 @@ fn hides(value: &str) -> bool {
     !word && !elsewhere && !hidden
 }
 
-/// The password in a web address (`postgres://api:password@host`).
+/// Finds the password in a URL such as `postgres://api:password@host`.
 fn password(text: &str) -> Option<Range<usize>> {
     let user = text.find("://")? + 3;
     let end = text[user..].find(|c: char| c == '/' || c == '"' || c.is_whitespace()).map_or(text.len(), |at| user + at);

@@ -1,17 +1,18 @@
-//! The names and values that may leave Countersign by email or chat. No list of secrets is ever complete, so these are lists of
-//! what is known to be harmless, and everything else is withheld.
+//! Allowlists of the names and values that can be sent by email or chat. A denylist of secrets could never be complete,
+//! so everything that isn't known to be harmless is withheld.
 
 const MAX_NAME_BYTES: usize = 80;
 const MAX_WORD_BYTES: usize = 15;
 const MAX_IMAGE_BYTES: usize = 255;
 
-/// Any number of up to this many digits is shown. A longer one could be a PIN, so its key must name a quantity.
+/// Numbers with up to this many digits are always shown. A longer number could be a PIN, so it needs a unit or a key
+/// that names a quantity.
 const MAX_UNEXPLAINED_DIGITS: usize = 3;
 const MAX_QUANTITY_DIGITS: usize = 12;
 
-/// Shown under any key, because they can't be a secret.
+/// Values that are shown under any key, because they can't be secrets.
 const SWITCHES: &str = "true false yes no on off null none read write enabled disabled * [] {}";
-/// Shown outside of secrets.
+/// Values that are shown unless they're part of a secret.
 const KEYWORDS: &str = "allow deny always never ifnotpresent clusterip nodeport loadbalancer get list watch create update patch \
     delete debug info warn error 0.0.0.0/0 ::/0";
 const KINDS: &str = "deployment statefulset daemonset job cronjob pod service ingress networkpolicy configmap secret namespace \
@@ -19,7 +20,7 @@ const KINDS: &str = "deployment statefulset daemonset job cronjob pod service in
 const UNITS: &str = "% m k ki mi gi ti g kb mb gb ms s h d";
 const QUANTITIES: &str = "port replica size limit timeout max min count second milli millisecond byte memory cpu ttl rate interval capacity \
     storage version weight percent threshold retention duration delay period worker connection";
-/// Parts of names under which no number, version or image is shown.
+/// Substrings that mark a key as sensitive. No number, version or image is shown under such a key.
 const SECRET_PARTS: &str =
     "pass pwd pw secret token key pin auth cred cert salt otp cvv cvc code seed private sensitive";
 
@@ -32,7 +33,7 @@ fn has_part(list: &str, name: &str) -> bool {
     list.split_whitespace().any(|part| name.contains(part))
 }
 
-/// Whether a text reads like the name of a setting, and not like a token or base64.
+/// Whether a text looks like the name of a setting rather than a token or Base64.
 pub(super) fn is_name(text: &str) -> bool {
     let is_word = |word: &str| {
         let changes = |from: fn(&u8) -> bool, to: fn(&u8) -> bool| {
@@ -50,7 +51,7 @@ pub(super) fn is_name(text: &str) -> bool {
         && words(text).all(|word| word.len() <= MAX_WORD_BYTES)
 }
 
-/// Whether the keys below this one can be secrets themselves.
+/// Whether this key's child keys can themselves be secrets.
 pub(super) fn lists_secrets(name: &str) -> bool {
     words(name).last().is_some_and(|word| is_listed("keys tokens passwords secrets credentials", word))
 }
@@ -80,7 +81,7 @@ pub(super) fn is_image_key(key: &str) -> bool {
     key.to_ascii_lowercase().ends_with("image")
 }
 
-/// `5`, `0.25`, `500m` or `128Mi`.
+/// Whether a value is a harmless number, such as `5`, `0.25`, `500m` or `128Mi`.
 fn is_quantity(name: &str, value: &str) -> bool {
     let number = value.trim_end_matches(|character: char| character.is_ascii_alphabetic() || character == '%');
     let unit = &value[number.len()..];
@@ -90,7 +91,7 @@ fn is_quantity(name: &str, value: &str) -> bool {
     is_digits(&digits, max_digits) && (unit.is_empty() || is_listed(UNITS, unit))
 }
 
-/// Whole words count, so that `admin` isn't a minimum.
+/// Matches whole words only, so that `admin` doesn't match `min`.
 fn names_quantity(name: &str) -> bool {
     words(name).any(|word| is_listed(QUANTITIES, word) || is_listed(QUANTITIES, word.trim_end_matches(['s', 'S'])))
 }
@@ -104,7 +105,7 @@ fn words(name: &str) -> impl Iterator<Item = &str> {
     name.as_bytes().chunk_by(is_one_word).filter_map(|word| std::str::from_utf8(word).ok())
 }
 
-/// `1.4.2`, `v1.4` or `2.0.0-rc.1`.
+/// Whether a value is a version, such as `1.4.2`, `v1.4` or `2.0.0-rc.1`.
 fn is_version(value: &str) -> bool {
     let (release, suffix) = value.split_once('-').unwrap_or((value, "rc"));
     let parts: Vec<&str> = release.strip_prefix('v').unwrap_or(release).split('.').collect();
@@ -115,7 +116,8 @@ fn is_version(value: &str) -> bool {
         && suffix.len() <= stage.len() + 1 + MAX_UNEXPLAINED_DIGITS
 }
 
-/// `registry.example:5000/api:1.4.2`, perhaps with a digest. A user and a password before the registry don't fit.
+/// Whether a value is an image reference such as `registry.example:5000/api:1.4.2`, with an optional digest. References
+/// with credentials don't match.
 fn is_image(value: &str) -> bool {
     let name = value.split_once("@sha256:").filter(|(_, digest)| is_tag(digest)).map_or(value, |(name, _)| name);
     let repository = name.rsplit_once(':').filter(|(_, tag)| is_tag(tag)).map_or(name, |(repository, _)| repository);

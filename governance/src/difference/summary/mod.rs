@@ -1,6 +1,7 @@
-//! What a payload changes, in a few lines for email and chat: "image 1.5.0 → 1.5.1", "password changed".
+//! Summarizes a payload's changes in a few lines for email and chat: "image 1.5.0 → 1.5.1", "password changed".
 //!
-//! These lines leave Countersign. So they name what changed, show only [harmless] values, and count all that they leave out.
+//! Summaries are sent outside Countersign, so they name the changed keys but show only [harmless] values. Omitted
+//! changes are counted.
 
 mod harmless;
 mod outline;
@@ -24,11 +25,12 @@ use outline::{Entry, Outline, unquoted};
 /// Longer texts aren't compared, so that a summary takes milliseconds.
 const MAX_LINES: usize = 2_000;
 const MAX_VALUE_CHARS: usize = 60;
-/// How much of the common start of two long values is shown.
+/// The number of characters shown before the first difference between two long values.
 const COMMON_START_CHARS: usize = 8;
 
-/// Returns up to `most` lines about what differs from the current version, and one that counts the rest. A Terraform plan gives
-/// its totals. Empty if the payload is neither a plan nor a diff and came without the current version, or is too long.
+/// Returns up to `max_lines` lines that describe the changes from the current version, plus one that counts the rest. A
+/// Terraform plan yields its totals. The result is empty if the payload is too long, or if it's neither a plan nor a
+/// diff and has no current version.
 pub fn telling_changes(payload: &Payload, most: usize) -> Vec<String> {
     let (text, language) = (payload.text(), Language::of(payload.media_type()));
     let text = uncoloured(&text);
@@ -64,21 +66,21 @@ fn is_long(text: &str) -> bool {
 
 struct Change {
     rank: Rank,
-    /// `None` if nothing about it can be said, so that it's only counted.
+    /// `None` if the change can't be described safely, so it's only counted.
     line: Option<String>,
 }
 
-/// The order of a summary's lines.
+/// The sort order of a summary's lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Totals,
     Value,
     AddedOrRemoved,
-    /// Labels and annotations often repeat what changes elsewhere.
+    /// Last, because labels and annotations often repeat other changes.
     Label,
 }
 
-/// Merges equal changes, and counts those that have no line or no room.
+/// Renders the summary. Merges identical changes, and counts those that have no description or exceed `max_lines`.
 fn lines(changes: impl Iterator<Item = Change>, most: usize) -> Vec<String> {
     let (mut named, mut unnamed) = (Vec::<(Rank, String, usize)>::new(), 0);
     for Change { rank, line } in changes {
@@ -129,21 +131,22 @@ fn changes(rows: &Rows<'_>, secrets: &[Vec<Range<usize>>; 2]) -> Vec<Change> {
     changes.chain(files.map(|_| Change { rank: Rank::AddedOrRemoved, line: None })).collect()
 }
 
-/// Whether a heading of a diff stands for a change that has no lines of its own.
+/// Whether a diff heading reports a change without changed lines, such as a rename or a binary file.
 fn is_change_of_file(heading: &str) -> bool {
     let starts = ["Binary files ", "GIT binary patch", "rename to ", "copy to ", "new mode ", "Only in "];
     starts.iter().any(|start| heading.starts_with(start))
 }
 
-/// An old line and the new one in its place.
+/// An old line and the new line that replaces it.
 struct Pair<'a> {
     old: Option<Line<'a>>,
     new: Option<Line<'a>>,
-    /// Whether both read the same, and only their parents differ.
+    /// Whether both lines have the same text and differ only in their parents.
     is_same: bool,
 }
 
-/// Pairs the lines that have the same key under the same parents. A comparison of lines doesn't, if two values are swapped.
+/// Re-pairs lines that have the same key under the same parents. A line diff misses these pairs if two values are
+/// swapped.
 fn pair_by_path(pairs: &mut Vec<Pair<'_>>) {
     let mut unpaired = BTreeMap::new();
     let is_paired = |pair: &Pair| pair.old.as_ref().map(Line::path) == pair.new.as_ref().map(Line::path);
@@ -156,7 +159,7 @@ fn pair_by_path(pairs: &mut Vec<Pair<'_>>) {
         .filter_map(|(index, pair)| {
             let new = pair.new.as_ref()?;
             let other = unpaired.remove(&new.path()?)?;
-            // A value that only moves stays a change, because the order can matter.
+            // A moved but unchanged value still counts as a change, because order can matter.
             let old = pairs[other].old.as_ref()?.entry;
             (old.value != new.entry.value || old.has_children && !old.is_item).then_some((index, other))
         })
@@ -164,26 +167,26 @@ fn pair_by_path(pairs: &mut Vec<Pair<'_>>) {
     let matched: Vec<_> = (matches.into_iter())
         .map(|(index, other)| Pair { old: pairs[other].old.take(), new: pairs[index].new.take(), is_same: false })
         .collect();
-    // Lines below a renamed key aren't changes of their own.
+    // Lines below a renamed key don't count as separate changes.
     pairs.retain(|pair| !(pair.is_same && pair.old.is_some() && pair.new.is_some()));
     pairs.extend(matched);
 }
 
-/// A changed line, with what can be said about it.
+/// A changed line, with the name and value that are safe to show.
 struct Line<'a> {
     entry: &'a Entry<'a>,
-    /// The line as it was written.
+    /// The original text of the line.
     raw: String,
-    /// The nearest first.
+    /// The parent keys, nearest first.
     parents: Vec<&'a str>,
-    /// Its key, with its parent if the key alone is ambiguous. Without a key, its parent.
+    /// The display name: the key, prefixed with its parent if it's ambiguous. A line without a key uses its parent.
     name: Option<String>,
-    /// Only if it's harmless.
+    /// The value, if it's harmless.
     value: Option<&'a str>,
 }
 
 impl<'a> Line<'a> {
-    /// `None` for a line that only lays out others.
+    /// Returns `None` for a blank line or a lone bracket.
     fn new(
         side: &Side<'_>,
         outline: &'a Outline<'a>,
@@ -224,7 +227,6 @@ impl<'a> Line<'a> {
         Change { rank: if is_label { Rank::Label } else { rank }, line }
     }
 
-    /// Describes it as added or as removed.
     fn alone(&self, is_added: bool) -> Change {
         let line = self.name.as_ref().map(|name| {
             let value = self.value.map(shortened);
@@ -245,7 +247,7 @@ impl<'a> Line<'a> {
     }
 }
 
-/// The changes of one row. With `is_only_image`, the tag of an image is enough to tell it from others.
+/// Describes the changes in one row. If `is_only_image` is true, shows only an image's tag instead of its full name.
 fn describe(old: Option<&Line>, new: Option<&Line>, is_only_image: bool) -> Vec<Change> {
     let apart = || old.map(|old| old.alone(false)).into_iter().chain(new.map(|new| new.alone(true))).collect();
     let (Some(old), Some(new)) = (old, new) else { return apart() };
@@ -256,15 +258,15 @@ fn describe(old: Option<&Line>, new: Option<&Line>, is_only_image: bool) -> Vec<
     let is_same_value = was.value == is.value && was.is_item == is.is_item;
     let is_empty = |entry: &Entry| matches!(entry.value, "[]" | "{}" | "null");
     let line = match (&new.name, old.value.zip(new.value)) {
-        // Only the layout differs. In a text, that can matter.
+        // Ignore changes that only affect formatting, except in free text, where they can matter.
         _ if is_same_value && old.parents == new.parents && (is.key.is_some() || is.is_item || old.raw == new.raw) => {
             return Vec::new();
         }
-        // The lines below it are changes of their own.
+        // The child lines are reported as separate changes.
         _ if was.has_children && is_empty(is) || is_empty(was) && is.has_children => return Vec::new(),
         (None, _) => None,
         (Some(name), _) if is_same_value && old.parents != new.parents => Some(t!(payloads.moved, name)),
-        // That a number becomes a text shows only in its quotes.
+        // Keep the quotes, because only they show that a number became a string.
         (Some(name), Some((from, to))) if from == to => Some(format!("{name} {}", from_to(was.value, is.value))),
         (Some(name), Some((from, to))) => {
             let (from, to) = if is_only_image && is_image_key(name) { tags(from, to) } else { (from, to) };
@@ -278,7 +280,7 @@ fn describe(old: Option<&Line>, new: Option<&Line>, is_only_image: bool) -> Vec<
     vec![new.change(Rank::Value, line)]
 }
 
-/// The tags of two versions of one image. Of two different images, their whole names.
+/// Returns only the tags if both images have the same name. Otherwise returns the full references.
 fn tags<'a>(from: &'a str, to: &'a str) -> (&'a str, &'a str) {
     let parts = |image: &'a str| image.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
     match (parts(from), parts(to)) {
@@ -287,7 +289,8 @@ fn tags<'a>(from: &'a str, to: &'a str) -> (&'a str, &'a str) {
     }
 }
 
-/// "1.5.0 → 1.5.1". Long values are cut, but not before they differ. Harmless values are ASCII.
+/// Formats "1.5.0 → 1.5.1". Truncates long values but keeps their first difference visible. Slicing by bytes is safe
+/// because harmless values are ASCII.
 fn from_to(from: &str, to: &str) -> String {
     let common = from.bytes().zip(to.bytes()).take_while(|(from, to)| from == to).count();
     let is_long = from.len().max(to.len()) > MAX_VALUE_CHARS;

@@ -1,39 +1,40 @@
-//! The key, value and parents of each line of a text, read from its indentation. It suits YAML, indented JSON and `KEY=value`.
+//! Infers each line's key, value and parents from its indentation. Works for YAML, indented JSON and `KEY=value`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::harmless::is_name;
 use crate::difference::compare::Side;
 
-/// A line of a text.
+/// A parsed line.
 #[derive(Debug)]
 pub(super) struct Entry<'a> {
     /// The line without its indentation, its list marker and its trailing comma.
     pub text: &'a str,
     pub key: Option<&'a str>,
-    /// All of `text` if there is no key. It keeps its quotes.
+    /// The value including its quotes, or all of `text` if there is no key.
     pub value: &'a str,
     pub is_item: bool,
-    /// Whether it's part of a text that spans lines, in which nothing is a key.
+    /// Whether the line is part of a multi-line string, in which nothing counts as a key.
     pub is_in_text: bool,
-    /// Whether other lines hold its value.
+    /// Whether the value consists of child lines.
     pub has_children: bool,
-    /// The entry whose key it belongs to.
+    /// The index of the entry with the parent key.
     parent: Option<usize>,
-    /// The first entry of the list item that it's a direct part of.
+    /// The index of the first entry of the list item that directly contains this entry.
     item: Option<usize>,
 }
 
+/// The parsed lines of a text.
 #[derive(Debug, Default)]
 pub(super) struct Outline<'a> {
     entries: Vec<Entry<'a>>,
-    /// Entries by where their lines start in the text.
+    /// Entry indexes by the byte offset of their line.
     by_start: BTreeMap<usize, usize>,
-    /// The `name` of list items, by their first entries.
+    /// The `name` of each list item, by the index of the item's first entry.
     item_names: BTreeMap<usize, &'a str>,
 }
 
-/// A key or list item that following lines can belong to.
+/// A key or list item that the following lines can belong to.
 struct Open {
     indent: usize,
     entry: usize,
@@ -41,7 +42,7 @@ struct Open {
 }
 
 impl<'a> Outline<'a> {
-    /// `None` among the lines marks a gap, after which the parents are unknown.
+    /// Parses the lines. A `None` marks a gap, after which the parents are unknown.
     pub(super) fn read(lines: impl Iterator<Item = Option<Side<'a>>>) -> Self {
         let (mut outline, mut open) = (Self::default(), Vec::new());
         for line in lines {
@@ -59,7 +60,7 @@ impl<'a> Outline<'a> {
         let mut text = line.text.trim();
         let indent = line.text.len() - line.text.trim_start().len();
         let is_item = text == "-" || text.starts_with("- ");
-        // YAML allows the items of a list at the indentation of its key.
+        // YAML allows list items at the same indentation as the list's key.
         let contains = |outer: &Open| outer.indent < indent || outer.indent == indent && is_item && !outer.is_item;
         while open.pop_if(|outer| !contains(outer)).is_some() {}
         let parent = open.iter().rev().find(|outer| !outer.is_item).map(|outer| outer.entry);
@@ -87,12 +88,12 @@ impl<'a> Outline<'a> {
         self.entries.push(Entry { text, key, value, is_item, is_in_text, has_children: false, parent, item });
     }
 
-    /// `None` for a blank line.
+    /// Returns a line's entry, or `None` for a blank line.
     pub(super) fn entry(&self, line: &Side<'_>) -> Option<&Entry<'a>> {
         self.by_start.get(&line.start).map(|index| &self.entries[*index])
     }
 
-    /// The names of the list items and the keys that an entry belongs to, the nearest first.
+    /// Returns the keys and list item names that contain an entry, nearest first.
     pub(super) fn parents<'s>(&'s self, entry: &'s Entry<'a>) -> impl Iterator<Item = &'a str> + 's {
         let lineage = std::iter::successors(Some(entry), |entry| entry.parent.map(|parent| &self.entries[parent]));
         lineage.flat_map(|entry| {
@@ -102,7 +103,7 @@ impl<'a> Outline<'a> {
         })
     }
 
-    /// The keys that occur under different parents, so that they don't identify a place on their own.
+    /// Returns the keys that occur under several parents, and so don't identify a location on their own.
     pub(super) fn ambiguous_keys(&self) -> BTreeSet<&'a str> {
         let mut first_parents = BTreeMap::new();
         let ambiguous = self.entries.iter().filter_map(|entry| {
@@ -114,7 +115,7 @@ impl<'a> Outline<'a> {
 }
 
 impl Entry<'_> {
-    /// Whether the lines that are indented below it continue its value, as after `key: |` or `key: "long`.
+    /// Whether the lines indented below this entry continue its value, as after `key: |` or `key: "long`.
     fn continues_as_text(&self, as_item: bool) -> bool {
         let opens = self.value.is_empty() || self.value.starts_with(['&', '#']) || self.value.ends_with(['{', '[']);
         let is_mapping_in_list = as_item && self.key.is_some();
@@ -128,7 +129,7 @@ fn split(text: &str) -> Option<(&str, &str)> {
     let at = text.find([':', '='])?;
     let (key, value) = (text[..at].trim_end(), &text[at + 1..]);
     let is_entry = if text[at..].starts_with('=') {
-        // The padding of base64 looks like an assignment of nothing.
+        // Don't mistake Base64 padding for an empty assignment.
         !value.trim_start_matches('=').trim_matches(['"', '\'']).is_empty()
     } else {
         key.ends_with('"') || value.is_empty() || value.starts_with(char::is_whitespace)

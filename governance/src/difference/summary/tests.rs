@@ -1,3 +1,5 @@
+//! Tests for the change summaries in email and chat.
+
 use super::*;
 use serde_json::{Value, json};
 
@@ -56,7 +58,7 @@ fn json_is_compared_by_its_values_in_any_order() {
     assert_eq!(of_json(before, after), ["image 5.11.3 → 5.12.1", "added REGION", "added an item to jobs"]);
 }
 
-/// Each has a secret in place of `@`, in a form that no list of names would find.
+/// Payload templates with a secret at `@`, in forms that a denylist of key names would miss.
 const SECRETS: [&str; 28] = [
     "kind: Secret\nstringData:\n  config.json: '{\"db\":\"@\"}'\n",
     "kind: Secret # note\nstringData:\n  login: \"$@\"\n",

@@ -1,10 +1,10 @@
-// Narrows a long list of check boxes while someone types.
+// Filters a long list of checkboxes as the user types.
 //
 //   <choice-search data-says-found="{count} found" data-says-none="…">
-//     <input type="search" hidden>     shown once there is a script; it has no name, so no form sends it
-//     [role=status]                    how many were found
-//     fieldset.choices > legend        of a whole field: the search goes under it, and doesn't look at it
-//     fieldset > legend, label         a group stays whole where its legend fits; one in a <details> opens for what was found
+//     <input type="search" hidden>     revealed by this script. It has no name, so forms don't submit it
+//     [role=status]                    the number of matches
+//     fieldset.choices > legend        the whole field's legend: the input is moved below it, and it isn't searched
+//     fieldset > legend, label         a matching legend keeps its whole group visible. A <details> with matches opens
 //   </choice-search>
 
 class ChoiceSearch extends HTMLElement {
@@ -14,50 +14,50 @@ class ChoiceSearch extends HTMLElement {
     this.querySelector(".choices > legend")?.after(field);
     field.hidden = false;
     field.oninput = (event) => {
-      // Whoever follows the form hears of what is ticked, not of what is searched for.
+      // Listeners on the form only need changes to the checkboxes, not to the search text.
       event.stopPropagation();
-      this.#narrow(field.value);
+      this.#filter(field.value);
     };
     field.onchange = (event) => event.stopPropagation();
     field.onkeydown = (event) => {
       if (event.key === "Enter" && !event.isComposing) event.preventDefault();
     };
-    // A browser that comes back to the page fills the field in again.
-    this.#narrow(field.value);
+    // The browser restores the field's value on back navigation.
+    this.#filter(field.value);
   }
 
   /** @param {string} text */
-  #narrow(text) {
-    const wanted = plain(text);
-    let found = 0;
+  #filter(text) {
+    const query = normalize(text);
+    let matchCount = 0;
     /** @type {NodeListOf<HTMLElement>} */
     const groups = this.querySelectorAll("fieldset:not(.choices), .choices > .choices-list");
     for (const group of groups) {
-      const whole = holds(group.querySelector("legend"), wanted);
+      const legendMatches = containsText(group.querySelector("legend"), query);
       const labels = [...group.querySelectorAll("label")];
-      for (const label of labels) label.hidden = !whole && !holds(label, wanted);
-      const shown = labels.filter(({ hidden }) => !hidden).length;
-      group.hidden = shown === 0;
-      const fold = group.closest("details");
-      if (fold && this.contains(fold)) {
-        fold.hidden = shown === 0;
-        fold.open ||= wanted !== "" && shown > 0;
+      for (const label of labels) label.hidden = !legendMatches && !containsText(label, query);
+      const visibleCount = labels.filter(({ hidden }) => !hidden).length;
+      group.hidden = visibleCount === 0;
+      const details = group.closest("details");
+      if (details && this.contains(details)) {
+        details.hidden = visibleCount === 0;
+        details.open ||= query !== "" && visibleCount > 0;
       }
-      found += shown;
+      matchCount += visibleCount;
     }
     const status = this.querySelector("[role=status]");
     const { saysFound = "", saysNone = "" } = this.dataset;
-    if (status) status.textContent = wanted === "" ? "" : found === 0 ? saysNone : saysFound.replaceAll("{count}", String(found));
+    if (status) status.textContent = query === "" ? "" : matchCount === 0 ? saysNone : saysFound.replaceAll("{count}", String(matchCount));
   }
 }
 
-/** @param {Element | null} element @param {string} wanted */
-function holds(element, wanted) {
-  return plain(element?.textContent ?? "").includes(wanted);
+/** @param {Element | null} element @param {string} query */
+function containsText(element, query) {
+  return normalize(element?.textContent ?? "").includes(query);
 }
 
-/** Without case and accents. @param {string} text */
-function plain(text) {
+/** Removes accents, lowercases and collapses whitespace. @param {string} text */
+function normalize(text) {
   return text.normalize("NFD").replace(/\p{M}/gu, "").trim().replace(/\s+/g, " ").toLowerCase();
 }
 

@@ -2,8 +2,8 @@
 //
 //   <copy-button text="…"> <button disabled> <span>its words</span> </button> <span role="status"></span> </copy-button>
 //
-// Without `text` it copies the <pre> within it. What it says afterward is in [data-says-copied], [data-says-not-copied] and
-// their `-status` forms: on the element, or once on an element around many.
+// Without `text`, it copies the <pre> inside it. The result messages come from [data-says-copied], [data-says-not-copied] and
+// their `-status` variants, on the element or on a shared ancestor.
 
 class CopyButton extends HTMLElement {
   connectedCallback() {
@@ -12,35 +12,35 @@ class CopyButton extends HTMLElement {
     button.disabled = false;
     button.onclick = async () => {
       const isCopied = await copy(this.getAttribute("text") ?? this.querySelector("pre")?.textContent?.trimEnd() ?? "");
-      const words = /** @type {HTMLElement | null} */ (this.closest("[data-says-copied]"))?.dataset ?? {};
-      write(button.querySelector("span"), isCopied ? words.saysCopied : words.saysNotCopied);
-      write(this.querySelector("[role=status]"), isCopied ? words.saysCopiedStatus : words.saysNotCopiedStatus);
+      const messages = /** @type {HTMLElement | null} */ (this.closest("[data-says-copied]"))?.dataset ?? {};
+      setText(button.querySelector("span"), isCopied ? messages.saysCopied : messages.saysNotCopied);
+      setText(this.querySelector("[role=status]"), isCopied ? messages.saysCopiedStatus : messages.saysNotCopiedStatus);
     };
   }
 }
 
-/** Returns whether it worked. @param {string} text */
+/** Copies text to the clipboard and returns whether that succeeded. @param {string} text */
 async function copy(text) {
   try {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    // Without HTTPS or the permission, a page has no clipboard. It can still say what the browser's own command copies.
-    const say = (/** @type {ClipboardEvent} */ event) => {
+    // The Clipboard API needs HTTPS and a permission. Fall back to intercepting the legacy copy command.
+    const onCopy = (/** @type {ClipboardEvent} */ event) => {
       event.clipboardData?.setData("text/plain", text);
       event.preventDefault();
     };
-    document.addEventListener("copy", say);
+    document.addEventListener("copy", onCopy);
     const isCopied = document.execCommand("copy");
-    // What the reader copies later is theirs.
-    document.removeEventListener("copy", say);
+    // Don't intercept the user's own later copies.
+    document.removeEventListener("copy", onCopy);
     return isCopied;
   }
 }
 
-/** @param {Element | null} place @param {string} [text] */
-function write(place, text = "") {
-  if (place) place.textContent = text;
+/** @param {Element | null} element @param {string} [text] */
+function setText(element, text = "") {
+  if (element) element.textContent = text;
 }
 
 customElements.define("copy-button", CopyButton);

@@ -1,14 +1,14 @@
-// Shows the current line of a list that scrolls.
+// Scrolls a list so that its current row is centered.
 //
-//   <current-line> <nav> li, in one of them [aria-current] </nav> </current-line>
+//   <current-line> <nav> li elements, one of which contains [aria-current] </nav> </current-line>
 
 class CurrentLine extends HTMLElement {
   connectedCallback() {
-    const [list, line] = [this.querySelector("nav"), this.querySelector("[aria-current]")?.closest("li")];
-    if (!list || !line) return;
+    const [list, row] = [this.querySelector("nav"), this.querySelector("[aria-current]")?.closest("li")];
+    if (!list || !row) return;
     // Only the list scrolls, not the page.
-    const [around, box] = [list.getBoundingClientRect(), line.getBoundingClientRect()];
-    list.scrollTop += box.top - around.top - (around.height - box.height) / 2;
+    const [listRect, rowRect] = [list.getBoundingClientRect(), row.getBoundingClientRect()];
+    list.scrollTop += rowRect.top - listRect.top - (listRect.height - rowRect.height) / 2;
   }
 }
 

@@ -1,29 +1,29 @@
-// Applies filters as soon as a control changes: the form stays as it is, and what it narrows is shown anew. The server draws
-// it, at the address that the form would lead to, and that becomes the address of the page. Back leads to the filters before.
+// Applies filters as soon as a control changes. Fetches the URL that the form would submit to, replaces the results and updates
+// the browser's URL. The form itself stays in place. The Back button restores the previous filters.
 //
-//   <filter-form parts="the ids of what is shown anew">
-//     <form method="get"> its buttons with .filters-send are hidden where this script runs
-//       <span id="…" data-part>              a part within the form, such as a count
+//   <filter-form parts="ids of the elements to replace">
+//     <form method="get"> its .filters-send buttons are hidden when this script runs
+//       <span id="…" data-part>              an element to replace inside the form, such as a count
 //     </form>
 //   </filter-form>
-//   <div id="…" data-found="12 members">     what a screen reader says of it
-//     <div class="filter-chips"> links that take filters away apply at once, too </div>
+//   <div id="…" data-found="12 members">     the announcement for screen readers
+//     <div class="filter-chips"> links that remove a filter also apply without a page load </div>
 //   </div>
 //
-// A form that leads to another page, such as the search over any page, leaves the address alone.
+// A form that submits to another page, such as the search dialog, doesn't change the URL.
 
-/** How long to wait for the next key, in milliseconds. A date that is typed is a date before it is complete. */
-const PAUSE = { typed: 200, date: 800 };
+/** Debounce delays in milliseconds. Dates wait longer, because a partly typed date is already a valid one. */
+const DEBOUNCE_MS = { typed: 200, date: 800 };
 
 export class FilterForm extends HTMLElement {
-  /** Settles when what the form asks for is shown. */
+  /** Settles when the results for the current filters are displayed. */
   applied = Promise.resolve();
-  /** What is shown, or on its way. */
-  #address = "";
+  /** The URL whose results are displayed or being fetched. */
+  #currentUrl = "";
   /** @type {number | undefined} */
-  #soon;
-  /** The control that changed last. As long as no other does, all of that is one step back. @type {EventTarget | null} */
-  #changed = null;
+  #debounceTimer;
+  /** Consecutive changes to the same control share one history entry. @type {EventTarget | null} */
+  #lastChangedControl = null;
   #status = document.createElement("span");
 
   connectedCallback() {
@@ -31,13 +31,13 @@ export class FilterForm extends HTMLElement {
     this.#status.setAttribute("role", "status");
     this.append(this.#status);
     for (const type of ["input", "change", "submit"]) this.addEventListener(type, this);
-    if (this.#target.pathname !== location.pathname) return;
-    this.#address = here();
+    if (this.#actionUrl.pathname !== location.pathname) return;
+    this.#currentUrl = pageUrl();
     for (const type of ["click", "popstate"]) window.addEventListener(type, this);
   }
 
   disconnectedCallback() {
-    clearTimeout(this.#soon);
+    clearTimeout(this.#debounceTimer);
     for (const type of ["click", "popstate"]) window.removeEventListener(type, this);
   }
 
@@ -47,122 +47,121 @@ export class FilterForm extends HTMLElement {
       event.preventDefault();
       this.apply();
     } else if (event.type === "popstate") {
-      // A link to a place in the page leads back here, too.
-      if (here() !== this.#address) this.#go(here());
+      // Navigating between fragments of the page also fires `popstate`.
+      if (pageUrl() !== this.#currentUrl) this.#navigate(pageUrl());
     } else if (event instanceof MouseEvent) {
-      this.#click(event);
+      this.#onChipClick(event);
     } else {
-      this.#change(event);
+      this.#onChange(event);
     }
   }
 
   /** @param {Event} event */
-  #change(event) {
+  #onChange(event) {
     const field = event.target;
-    const isTyped = field instanceof HTMLInputElement && !["checkbox", "radio"].includes(field.type);
-    // Text is followed while it is typed, everything else once it is chosen.
-    if (isTyped !== (event.type === "input")) return;
-    clearTimeout(this.#soon);
-    const pause = isTyped ? PAUSE[field.type === "date" ? "date" : "typed"] : 0;
-    this.#soon = setTimeout(() => this.apply(field), pause);
+    const isTextInput = field instanceof HTMLInputElement && !["checkbox", "radio"].includes(field.type);
+    // Text fields apply on `input`, all other controls on `change`.
+    if (isTextInput !== (event.type === "input")) return;
+    clearTimeout(this.#debounceTimer);
+    const delay = isTextInput ? DEBOUNCE_MS[field.type === "date" ? "date" : "typed"] : 0;
+    this.#debounceTimer = setTimeout(() => this.apply(field), delay);
   }
 
-  /** Takes a filter away. @param {MouseEvent} event */
-  async #click(event) {
+  /** Removes a filter when its chip is clicked. @param {MouseEvent} event */
+  async #onChipClick(event) {
     const link = event.target instanceof Element ? event.target.closest("a") : null;
-    const isElsewhere = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
-    if (!link?.closest(".filter-chips") || isElsewhere) return;
+    const hasModifierKey = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
+    if (!link?.closest(".filter-chips") || hasModifierKey) return;
     event.preventDefault();
-    const place = chips().indexOf(link);
-    await this.#go(link.href);
-    // The link is gone, and the next one has its place.
-    (chips()[place] ?? document.querySelector("main"))?.focus({ preventScroll: true });
+    const index = filterChips().indexOf(link);
+    await this.#navigate(link.href);
+    // The clicked chip is gone, so focus the chip that took its position.
+    (filterChips()[index] ?? document.querySelector("main"))?.focus({ preventScroll: true });
   }
 
-  /** Shows what the form asks for, since a control changed. @param {EventTarget | null} changed */
-  apply(changed = null) {
-    clearTimeout(this.#soon);
+  /** Displays the results for the form's current values. @param {EventTarget | null} changedControl */
+  apply(changedControl = null) {
+    clearTimeout(this.#debounceTimer);
     const form = this.querySelector("form");
     if (!form) return this.applied;
-    const address = this.#target;
-    // Fields that say nothing would only make the address longer.
-    const given = [...new FormData(form)].filter(([, value]) => value !== "");
-    address.search = String(new URLSearchParams(given.map(([name, value]) => [name, String(value)])));
-    if (address.href !== this.#address) {
-      this.#address = address.href;
-      this.applied = this.#show(address, changed);
+    const url = this.#actionUrl;
+    // Omit empty fields to keep the URL short.
+    const filled = [...new FormData(form)].filter(([, value]) => value !== "");
+    url.search = String(new URLSearchParams(filled.map(([name, value]) => [name, String(value)])));
+    if (url.href !== this.#currentUrl) {
+      this.#currentUrl = url.href;
+      this.applied = this.#load(url, changedControl);
     }
     return this.applied;
   }
 
-  /** Shows an address with its filters in the form. @param {string} address */
-  #go(address) {
-    clearTimeout(this.#soon);
-    this.#address = address;
-    this.applied = this.#show(new URL(address), null, true);
+  /** Displays the results for a URL and resets the form to that URL's filters. @param {string} url */
+  #navigate(url) {
+    clearTimeout(this.#debounceTimer);
+    this.#currentUrl = url;
+    this.applied = this.#load(new URL(url), null, true);
     return this.applied;
   }
 
-  /** @param {URL} address @param {EventTarget | null} changed @returns {Promise<void>} */
-  async #show(address, changed, isOther = false) {
-    const page = await fetchPage(address);
-    // Something else was asked for meanwhile, which is shown instead.
-    if (address.href !== this.#address) return this.applied;
-    const isHere = address.pathname === location.pathname;
+  /** @param {URL} url @param {EventTarget | null} changedControl @returns {Promise<void>} */
+  async #load(url, changedControl, replacesForm = false) {
+    const page = await fetchPage(url);
+    // A newer request has superseded this one.
+    if (url.href !== this.#currentUrl) return this.applied;
+    const isSamePage = url.pathname === location.pathname;
     if (!page) {
-      this.#address = "";
-      // The page itself says what is wrong.
-      if (isHere) location.assign(address);
+      this.#currentUrl = "";
+      // Do a full page load, so that the server shows the error.
+      if (isSamePage) location.assign(url);
       return;
     }
-    if (isOther) this.#refill(page);
-    const within = [...this.querySelectorAll("[data-part]")].map(({ id }) => id);
-    for (const id of [...(this.getAttribute("parts")?.split(" ") ?? []), ...within]) this.#replace(id, page);
-    const isMore = changed !== null && changed === this.#changed;
-    this.#changed = changed;
-    if (isHere && address.href !== here()) history[isMore ? "replaceState" : "pushState"](null, "", address);
+    if (replacesForm) this.#replaceForm(page);
+    const innerIds = [...this.querySelectorAll("[data-part]")].map(({ id }) => id);
+    for (const id of [...(this.getAttribute("parts")?.split(" ") ?? []), ...innerIds]) this.#replacePart(id, page);
+    const isSameControl = changedControl !== null && changedControl === this.#lastChangedControl;
+    this.#lastChangedControl = changedControl;
+    if (isSamePage && url.href !== pageUrl()) history[isSameControl ? "replaceState" : "pushState"](null, "", url);
   }
 
-  /** Takes the form from another page. What is unfolded stays so. @param {Document} page */
-  #refill(page) {
+  /** Replaces the form with the fetched page's form, preserving focus and its open <details>. @param {Document} page */
+  #replaceForm(page) {
     const fresh = page.querySelector(`filter-form[parts="${this.getAttribute("parts")}"] form`);
     const old = this.querySelector("form");
     if (!old || !fresh) return;
     const focused = old.contains(document.activeElement) ? document.activeElement?.id : "";
-    const [fold, freshFold] = [old.querySelector("details"), fresh.querySelector("details")];
-    if (fold && freshFold) freshFold.open = fold.open;
+    const [details, freshDetails] = [old.querySelector("details"), fresh.querySelector("details")];
+    if (details && freshDetails) freshDetails.open = details.open;
     old.replaceWith(document.adoptNode(fresh));
     if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
   }
 
   /** @param {string} id @param {Document} page */
-  #replace(id, page) {
+  #replacePart(id, page) {
     const [old, fresh] = [document.getElementById(id), page.getElementById(id)];
     if (!old || !fresh) return;
     old.replaceWith(document.adoptNode(fresh));
-    // The browser runs no script of a page that was only fetched.
+    // Scripts in a parsed document don't run, so import them.
     for (const script of fresh.querySelectorAll("script")) if (script.src) import(script.src).catch(() => {});
     if (fresh.dataset.found) this.#status.textContent = fresh.dataset.found;
   }
 
-  /** The page to which the form leads. */
-  get #target() {
+  get #actionUrl() {
     return new URL(this.querySelector("form")?.getAttribute("action") ?? location.pathname, location.href);
   }
 }
 
-/** The address of the page, without the place in it. */
-const here = () => location.origin + location.pathname + location.search;
+/** Returns the page's URL without the fragment. */
+const pageUrl = () => location.origin + location.pathname + location.search;
 
-/** The links that take filters away. @returns {HTMLAnchorElement[]} */
-const chips = () => [...document.querySelectorAll(".filter-chips")].flatMap((all) => [...all.querySelectorAll("a")]);
+/** @returns {HTMLAnchorElement[]} */
+const filterChips = () => [...document.querySelectorAll(".filter-chips")].flatMap((all) => [...all.querySelectorAll("a")]);
 
-/** A page; nothing where the server has trouble, or leads elsewhere. @param {URL} address */
-async function fetchPage(address) {
+/** Fetches and parses a page. Returns null on an error or a redirect. @param {URL} url */
+async function fetchPage(url) {
   try {
-    const answer = await fetch(address, { headers: { accept: "text/html", "x-live": "true" } });
-    if (!answer.ok || answer.redirected) return null;
-    return new DOMParser().parseFromString(await answer.text(), "text/html");
+    const response = await fetch(url, { headers: { accept: "text/html", "x-live": "true" } });
+    if (!response.ok || response.redirected) return null;
+    return new DOMParser().parseFromString(await response.text(), "text/html");
   } catch {
     return null;
   }

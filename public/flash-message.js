@@ -1,6 +1,6 @@
-// Lets the reader dismiss the answer to what they did. Without this script, it stays until they leave the page.
+// Lets the user dismiss a flash message. Without this script, the message stays until they leave the page.
 //
-//   <flash-message> the answer <button hidden>Dismiss</button> </flash-message>
+//   <flash-message> the message <button hidden>Dismiss</button> </flash-message>
 
 class FlashMessage extends HTMLElement {
   connectedCallback() {
@@ -9,7 +9,7 @@ class FlashMessage extends HTMLElement {
     button.hidden = false;
     button.onclick = () => {
       this.remove();
-      // Whoever uses the keyboard goes on where the answer stood.
+      // Keep keyboard focus near the removed message.
       document.getElementById("main")?.focus({ preventScroll: true });
     };
   }

@@ -1,42 +1,42 @@
-// Follows what happens at the server (see /live) for the pages that a browser has open. Over HTTP/1.1 a browser opens six
-// connections to a server for all of its tabs together, so they share one: as a shared worker, this file follows for
-// every open page of one member. Where a browser has no shared workers, a page imports it and follows by itself.
+// Subscribes to the server's event stream (/live). Over HTTP/1.1 a browser allows six connections per server across all tabs, so
+// this file runs as a shared worker with one connection for all of a member's pages. If the browser has no shared workers, each
+// page imports the file and connects on its own.
 
-/** How often to ask while the server can't be followed. */
-const POLL = 10_000;
-/** After so many failures in a row, ask instead of waiting for news. */
-const FAILURES = 3;
+/** The polling interval while the event stream is unavailable. */
+const POLL_INTERVAL_MS = 10_000;
+/** After this many consecutive stream failures, fall back to polling. */
+const MAX_STREAM_FAILURES = 3;
 
 /**
- * What happened at the server, as /live tells it.
- * @typedef {object} News
- * @property {number} last The newest event of the organization.
- * @property {{ sequence: number, says: string, request: { id: string }, actor?: { id: string } }[]} events Those about requests.
- * @property {boolean} more
- * @property {boolean} running
- * @property {boolean} sessions
- * @property {boolean} needed Whether an event is about a request that needs the reader.
+ * An update from /live.
+ * @typedef {object} LiveUpdate
+ * @property {number} last The sequence number of the organization's newest event.
+ * @property {{ sequence: number, says: string, request: { id: string }, actor?: { id: string } }[]} events Request events.
+ * @property {boolean} more Whether there were more events than `events` holds.
+ * @property {boolean} running Whether a break-glass session started or ended.
+ * @property {boolean} sessions Whether any break-glass session changed.
+ * @property {boolean} needed Whether an event is about a request that needs the user's action.
  * @property {Record<string, number>} counts
  *
- * @typedef {{ state?: string, news?: News }} Message
+ * @typedef {{ state?: string, news?: LiveUpdate }} Message
  */
 
-/** Keeps up with the server for one member. */
-export class Follower {
+/** Receives one member's updates, from the event stream or by polling. */
+export class LiveClient {
   #member;
   #send;
   /** @type {number | undefined} */
-  #last;
+  #lastSequence;
   /** @type {EventSource | undefined} */
   #source;
   /** @type {number | undefined} */
-  #next;
+  #pollTimer;
   #failures = 0;
-  /** Counts starts and stops, so that an answer that comes too late changes nothing. */
-  #turn = 0;
+  /** Incremented on every start and stop, so that stale responses are ignored. */
+  #generation = 0;
 
   /**
-   * `send` gets `{ news }`, and `{ state }` when that changes: following, waiting, polling or stopped.
+   * `send` receives `{ news }` for each update and `{ state }` for each state change: following, waiting, polling or stopped.
    * @param {string} member @param {(message: Message) => void} send
    */
   constructor(member, send) {
@@ -45,104 +45,103 @@ export class Follower {
   }
 
   /**
-   * Follows everything after the event `since`. Called again for another page, it starts anew from the older of the two
-   * positions: the server then sends the present numbers to all, and pages skip the events that they know.
-   * Without `connected`, it only asks now and then.
+   * Subscribes to the events after `since`. When called again for another page, restarts from the older position: the server then
+   * sends the current counts to all pages, which skip the events they've already seen. If `useStream` is false, only polls.
    * @param {number} since
    */
-  start(since, connected = true) {
-    this.#last = Math.min(since, this.#last ?? since);
-    if (connected) this.#connect();
+  start(since, useStream = true) {
+    this.#lastSequence = Math.min(since, this.#lastSequence ?? since);
+    if (useStream) this.#connect();
     else this.#poll(false);
   }
 
   stop() {
-    this.#end();
-    this.#last = undefined;
+    this.#disconnect();
+    this.#lastSequence = undefined;
   }
 
-  #end() {
-    this.#turn += 1;
+  #disconnect() {
+    this.#generation += 1;
     this.#source?.close();
-    clearTimeout(this.#next);
+    clearTimeout(this.#pollTimer);
   }
 
   #connect() {
-    this.#end();
-    const source = new EventSource(this.#address());
+    this.#disconnect();
+    const source = new EventSource(this.#url());
     this.#source = source;
     source.onopen = () => {
       this.#failures = 0;
       this.#send({ state: "following" });
     };
-    source.onmessage = ({ data }) => this.#pass(JSON.parse(data));
+    source.onmessage = ({ data }) => this.#publish(JSON.parse(data));
     source.onerror = () => {
       this.#send({ state: "waiting" });
       this.#failures += 1;
-      // A browser gives up where the answer is no stream: the member is signed out, or a proxy blocks streams.
-      if (source.readyState === EventSource.CLOSED || this.#failures >= FAILURES) this.#poll(true);
+      // The browser stops reconnecting if the response isn't a stream: the member is signed out, or a proxy blocks streams.
+      if (source.readyState === EventSource.CLOSED || this.#failures >= MAX_STREAM_FAILURES) this.#poll(true);
     };
   }
 
   /**
-   * Asks once, and later again, or connects again if `connected`.
-   * @param {boolean} connected
+   * Polls once, then schedules the next poll, or reconnects to the stream if `useStream` is true.
+   * @param {boolean} useStream
    */
-  async #poll(connected) {
-    this.#end();
-    const turn = this.#turn;
+  async #poll(useStream) {
+    this.#disconnect();
+    const generation = this.#generation;
     this.#send({ state: "polling" });
-    let again = false;
+    let reconnectNow = false;
     try {
-      const answer = await fetch(this.#address(), { headers: { accept: "application/json" } });
-      const news = answer.ok ? await answer.json() : undefined;
-      if (turn !== this.#turn) return;
+      const response = await fetch(this.#url(), { headers: { accept: "application/json" } });
+      const news = response.ok ? await response.json() : undefined;
+      if (generation !== this.#generation) return;
       // Signed out, or someone else is signed in.
-      if (answer.status === 401) return this.#send({ state: "stopped" });
+      if (response.status === 401) return this.#send({ state: "stopped" });
       if (news) {
-        this.#pass(news);
-        again = connected && this.#failures < FAILURES;
-        if (!again) this.#failures = 0;
+        this.#publish(news);
+        reconnectNow = useStream && this.#failures < MAX_STREAM_FAILURES;
+        if (!reconnectNow) this.#failures = 0;
       }
     } catch {
-      // Out of reach: asked again below.
-      if (turn !== this.#turn) return;
+      // The server is unreachable. The retry is scheduled below.
+      if (generation !== this.#generation) return;
     }
-    if (again) this.#connect();
-    else this.#next = setTimeout(() => (connected ? this.#connect() : this.#poll(false)), POLL);
+    if (reconnectNow) this.#connect();
+    else this.#pollTimer = setTimeout(() => (useStream ? this.#connect() : this.#poll(false)), POLL_INTERVAL_MS);
   }
 
-  /** @param {News} news */
-  #pass(news) {
-    this.#last = news.last;
+  /** @param {LiveUpdate} news */
+  #publish(news) {
+    this.#lastSequence = news.last;
     this.#send({ news });
   }
 
-  /** The address of the news; `/live` stands beside this file. */
-  #address() {
-    return new URL(`live?since=${this.#last}&member=${this.#member}`, import.meta.url);
+  /** Returns the URL of `/live`, which is a sibling of this file. */
+  #url() {
+    return new URL(`live?since=${this.#lastSequence}&member=${this.#member}`, import.meta.url);
   }
 }
 
 /**
- * Serves the open pages of the member whose id is the worker's name. Each page sends the last event that it knows, or null when it closes.
+ * Runs the shared worker, whose name is the member's id. Each page posts its last seen sequence number, or null on closing.
  * @param {{ name: string, onconnect: ((event: MessageEvent) => void) | null }} worker
  */
-function serve(worker) {
+function runSharedWorker(worker) {
   /** @type {Set<MessagePort>} */
   const pages = new Set();
-  const follower = new Follower(worker.name, (message) => pages.forEach((page) => page.postMessage(message)));
+  const client = new LiveClient(worker.name, (message) => pages.forEach((page) => page.postMessage(message)));
   worker.onconnect = ({ ports: [page] }) => {
     if (!page) return;
     page.onmessage = ({ data: since }) => {
       if (since !== null) {
         pages.add(page);
-        follower.start(since);
+        client.start(since);
       } else if (pages.delete(page) && pages.size === 0) {
-        follower.stop();
+        client.stop();
       }
     };
   };
 }
 
-if ("SharedWorkerGlobalScope" in globalThis) serve(/** @type {any} */ (globalThis));
+if ("SharedWorkerGlobalScope" in globalThis) runSharedWorker(/** @type {any} */ (globalThis));

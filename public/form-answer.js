@@ -1,88 +1,87 @@
-// Keeps a part of the page in line with a form that is being filled in. The server draws it.
+// Updates a server-rendered part of the page while a form is being filled in.
 //
 //   <form-answer form="the id of the form" action="/forms/…">
-//     fields="action reason"            what is sent; everything, if it isn't there
-//     pause="500"                       asks while someone types, so many milliseconds after the last key
-//     [aria-live]                       where the answer goes
-//     <button type="button">            asks when pressed, and at no other time
-//     [data-scripted] [data-unscripted] what is there only with this script, and only without it
-//     <template>                        a line for when no answer comes
+//     fields="action reason"            the fields to send. All fields by default
+//     pause="500"                       also updates during typing, debounced by this many milliseconds
+//     [aria-live]                       the container for the response
+//     <button type="button">            if present, updates happen only when it's pressed
+//     [data-scripted] [data-unscripted] elements shown only with this script, or only without it
+//     <template>                        the message for a failed request
 //   </form-answer>
 
 const EVENTS = ["input", "change", "submit", "pageshow"];
 
 class FormAnswer extends HTMLElement {
-  /** What was asked last. Only the answer to that is shown. */
-  #question = "";
+  /** The body of the latest request. Responses to earlier requests are ignored. */
+  #lastBody = "";
   /** @type {number | undefined} */
-  #soon;
-  /** The answer that is there, as HTML. */
-  #shown = "";
+  #debounceTimer;
+  #currentHtml = "";
 
   connectedCallback() {
-    if (this.#place) this.#shown = written(this.#place);
-    for (const part of this.#all("[data-scripted]")) part.hidden = false;
-    for (const part of this.#all("[data-unscripted]")) part.hidden = true;
+    if (this.#output) this.#currentHtml = normalizedHtml(this.#output);
+    for (const part of this.#queryAll("[data-scripted]")) part.hidden = false;
+    for (const part of this.#queryAll("[data-unscripted]")) part.hidden = true;
     const button = this.#button;
-    if (button) button.onclick = () => this.#ask();
+    if (button) button.onclick = () => this.#refresh();
     else for (const type of EVENTS) window.addEventListener(type, this);
   }
 
   disconnectedCallback() {
     for (const type of EVENTS) window.removeEventListener(type, this);
-    clearTimeout(this.#soon);
+    clearTimeout(this.#debounceTimer);
   }
 
   /** @param {Event} event */
   handleEvent({ type, target }) {
     const pause = this.getAttribute("pause");
-    // A browser that comes back to the page fills in the form by itself, or shows an old answer.
-    if (type === "pageshow") this.#question = "";
+    // On back navigation the browser restores the form's values and can show an outdated response.
+    if (type === "pageshow") this.#lastBody = "";
     else if (!(target instanceof Node && this.#form?.contains(target)) || (type === "input" && pause === null)) return;
-    clearTimeout(this.#soon);
-    // The next page answers. For someone who is logged out, an answer now would end the session that keeps their text.
+    clearTimeout(this.#debounceTimer);
+    // The next page shows the result. For a logged-out user, a request now would end the session that holds their unsent text.
     if (type === "submit") return;
-    this.#soon = setTimeout(() => this.#ask(), Number(pause));
+    this.#debounceTimer = setTimeout(() => this.#refresh(), Number(pause));
   }
 
-  async #ask() {
+  async #refresh() {
     const fields = this.getAttribute("fields")?.split(" ");
-    const says = [...new FormData(this.#form ?? undefined)].filter(([name]) => fields?.includes(name) ?? true);
-    const sent = new URLSearchParams(says.map(([name, value]) => [name, String(value)]));
-    const question = String(sent);
-    // A field was left as it was, or a button pressed twice.
-    if (question === this.#question) return;
-    this.#question = question;
-    this.#wait(true);
-    const answer = await post(this.getAttribute("action") ?? "", sent);
-    if (question !== this.#question) return;
-    this.#wait(false);
-    if (answer.html === undefined || this.#button) this.#question = "";
-    this.#show(answer);
+    const entries = [...new FormData(this.#form ?? undefined)].filter(([name]) => fields?.includes(name) ?? true);
+    const body = new URLSearchParams(entries.map(([name, value]) => [name, String(value)]));
+    const serialized = String(body);
+    // Skip the request if no value changed or the button was pressed twice.
+    if (serialized === this.#lastBody) return;
+    this.#lastBody = serialized;
+    this.#setBusy(true);
+    const result = await post(this.getAttribute("action") ?? "", body);
+    if (serialized !== this.#lastBody) return;
+    this.#setBusy(false);
+    if (result.html === undefined || this.#button) this.#lastBody = "";
+    this.#render(result);
   }
 
   /** @param {boolean} busy */
-  #wait(busy) {
+  #setBusy(busy) {
     this.setAttribute("aria-busy", String(busy));
-    // Disabled, it would lose the focus.
+    // A `disabled` button would lose focus.
     this.#button?.setAttribute("aria-disabled", String(busy));
   }
 
-  /** @param {Answer} answer */
-  #show({ html, problem }) {
+  /** @param {RenderResult} answer */
+  #render({ html, problem }) {
     const part = document.createElement("template");
     if (html !== undefined) part.innerHTML = html;
-    else part.content.append(this.#problem(problem));
-    // A screen reader reads out what is written.
-    if (written(part) === this.#shown) return;
-    this.#shown = written(part);
-    this.#place?.replaceChildren(part.content);
+    else part.content.append(this.#errorMessage(problem));
+    // Skip identical content, because screen readers announce every write.
+    if (normalizedHtml(part) === this.#currentHtml) return;
+    this.#currentHtml = normalizedHtml(part);
+    this.#output?.replaceChildren(part.content);
   }
 
-  /** @param {string | undefined} says */
-  #problem(says) {
+  /** @param {string | undefined} message */
+  #errorMessage(message) {
     const line = this.querySelector("template")?.content.cloneNode(true) ?? document.createDocumentFragment();
-    if (says && line.firstChild) line.firstChild.textContent = says;
+    if (message && line.firstChild) line.firstChild.textContent = message;
     return line;
   }
 
@@ -90,7 +89,7 @@ class FormAnswer extends HTMLElement {
     return /** @type {HTMLFormElement | null} */ (document.getElementById(this.getAttribute("form") ?? ""));
   }
 
-  get #place() {
+  get #output() {
     return this.querySelector("[aria-live]");
   }
 
@@ -99,22 +98,22 @@ class FormAnswer extends HTMLElement {
   }
 
   /** @param {string} selector @returns {NodeListOf<HTMLElement>} */
-  #all(selector) {
+  #queryAll(selector) {
     return this.querySelectorAll(selector);
   }
 }
 
-/** The HTML of an element, without the empty comments between its parts. @param {Element} element */
-const written = (element) => element.innerHTML.replaceAll("<!---->", "");
+/** Returns an element's inner HTML without the empty marker comments. @param {Element} element */
+const normalizedHtml = (element) => element.innerHTML.replaceAll("<!---->", "");
 
-/** @typedef {{ html?: string, problem?: string }} Answer What the server drew, or why it didn't. */
+/** @typedef {{ html?: string, problem?: string }} RenderResult The rendered HTML, or an error message. */
 
-/** @param {string} action @param {URLSearchParams} body @returns {Promise<Answer>} */
+/** @param {string} action @param {URLSearchParams} body @returns {Promise<RenderResult>} */
 async function post(action, body) {
   try {
-    const answer = await fetch(action, { method: "POST", body, headers: { accept: "application/json" } });
-    const says = await answer.json();
-    return answer.ok ? { html: says } : { problem: says.message };
+    const response = await fetch(action, { method: "POST", body, headers: { accept: "application/json" } });
+    const json = await response.json();
+    return response.ok ? { html: json } : { problem: json.message };
   } catch {
     return {};
   }

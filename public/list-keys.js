@@ -1,10 +1,10 @@
-// Keys that go through a list of requests.
+// Keyboard shortcuts for a list of requests.
 //
 //   <list-keys list="the id of the list"> a button that opens the help <dialog popover> </list-keys>
 
 class ListKeys extends HTMLElement {
   /** The id of the row that had the focus last. live.js may have replaced the row since. */
-  #last = "";
+  #lastRowId = "";
 
   connectedCallback() {
     window.addEventListener("keydown", this);
@@ -16,70 +16,69 @@ class ListKeys extends HTMLElement {
 
   /** @param {KeyboardEvent} event */
   handleEvent(event) {
-    if (isForPage(event) && this.#act(event.key)) event.preventDefault();
+    if (isShortcutAllowed(event) && this.#runShortcut(event.key)) event.preventDefault();
   }
 
   /**
-   * Does what a key stands for. Returns whether it stands for anything here.
+   * Runs the shortcut for a key. Returns whether the key was handled.
    * @param {string} key
    */
-  #act(key) {
-    const row = this.#current();
+  #runShortcut(key) {
+    const row = this.#focusedRow();
     switch (key) {
       case "j":
-        return this.#step(1);
+        return this.#moveFocus(1);
       case "k":
-        return this.#step(-1);
+        return this.#moveFocus(-1);
       case "o":
-        return use(link(row), (link) => link.click());
+        return ifPresent(rowLink(row), (link) => link.click());
       case "x":
-        return use(find(row, ".row-choose > input"), (box) => box.click());
+        return ifPresent(find(row, ".row-choose > input"), (box) => box.click());
       case "/":
-        return search();
+        return focusSearch();
       case "?":
-        return use(find(this, "dialog"), (help) => help.showPopover());
+        return ifPresent(find(this, "dialog"), (help) => help.showPopover());
       default:
         return false;
     }
   }
 
   /**
-   * Moves the focus to the next or the previous row, and stays at the ends. The browser scrolls there.
-   * @param {1 | -1} by
+   * Focuses the next or previous row, stopping at either end. The browser scrolls it into view.
+   * @param {1 | -1} offset
    */
-  #step(by) {
+  #moveFocus(offset) {
     const rows = [...(this.#list?.children ?? [])];
-    const from = this.#current() ?? document.getElementById(this.#last);
-    const place = from ? rows.indexOf(from) : -1;
-    const next = rows[place < 0 ? 0 : Math.min(Math.max(place + by, 0), rows.length - 1)];
+    const from = this.#focusedRow() ?? document.getElementById(this.#lastRowId);
+    const index = from ? rows.indexOf(from) : -1;
+    const next = rows[index < 0 ? 0 : Math.min(Math.max(index + offset, 0), rows.length - 1)];
     if (!next) return false;
-    this.#last = next.id;
-    return use(link(next), (link) => link.focus());
+    this.#lastRowId = next.id;
+    return ifPresent(rowLink(next), (link) => link.focus());
   }
 
   get #list() {
     return document.getElementById(this.getAttribute("list") ?? "");
   }
 
-  /** The row with the focus in it. */
-  #current() {
+  #focusedRow() {
     const row = document.activeElement?.closest(".row");
     return row && row.parentElement === this.#list ? row : null;
   }
 }
 
 /**
- * Whether a key is for the page: not for a field, a menu or a dialog, nor for the browser.
+ * Returns false if the key press belongs to a text field, a menu, a dialog or the browser.
  * @param {KeyboardEvent} event
  */
-function isForPage(event) {
-  const typing = "input:not([type=checkbox]), textarea, select, [contenteditable]";
-  const taken = event.defaultPrevented || event.isComposing || event.ctrlKey || event.altKey || event.metaKey;
-  const typed = event.target instanceof Element && event.target.closest(typing);
-  return !taken && !typed && !document.querySelector(":popover-open, dialog:modal");
+function isShortcutAllowed(event) {
+  const textFields = "input:not([type=checkbox]), textarea, select, [contenteditable]";
+  const isReserved = event.defaultPrevented || event.isComposing || event.ctrlKey || event.altKey || event.metaKey;
+  const isInTextField = event.target instanceof Element && event.target.closest(textFields);
+  return !isReserved && !isInTextField && !document.querySelector(":popover-open, dialog:modal");
 }
 
-function search() {
+function focusSearch() {
   const field = document.querySelector("form[role=search] input[type=search]");
   if (!(field instanceof HTMLInputElement)) return false;
   field.focus();
@@ -88,18 +87,18 @@ function search() {
 }
 
 /** @param {Element | null} row */
-const link = (row) => find(row, ".row-title > a");
+const rowLink = (row) => find(row, ".row-title > a");
 
-/** @param {Element | null} within @param {string} selector @returns {HTMLElement | null} */
-const find = (within, selector) => within?.querySelector(selector) ?? null;
+/** @param {Element | null} parent @param {string} selector @returns {HTMLElement | null} */
+const find = (parent, selector) => parent?.querySelector(selector) ?? null;
 
 /**
- * Returns whether there is something to use.
- * @template T @param {T | null} thing @param {(thing: T) => void} how
+ * Calls `action` if the value isn't null, and returns whether it did.
+ * @template T @param {T | null} value @param {(thing: T) => void} action
  */
-function use(thing, how) {
-  if (thing) how(thing);
-  return thing !== null;
+function ifPresent(value, action) {
+  if (value) action(value);
+  return value !== null;
 }
 
 customElements.define("list-keys", ListKeys);

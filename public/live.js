@@ -1,423 +1,423 @@
-// Keeps an open page true. The server tells what happened (see /live); this asks for the page anew and puts
-// the parts that differ in place of the old ones. The server alone renders: nothing is drawn here but numbers
-// and one sentence. Without this script every page is complete, and as old as its last load.
+// Keeps an open page up to date. When the server reports an event (see /live), this script refetches the page and swaps in the
+// parts that changed. It renders only counters and one announcement itself. Without it, pages work but don't update.
 //
-// In the page:
+// Markup:
 //   #live [data-since] [data-me] [data-follow]
-//                                     the newest event that the page knows; the reader; the script that follows
+//                                     the page's newest event, the current member's id, and the URL of follow.js
 //   #live [data-says-news] [data-says-more-news] [data-says-gone]
-//                                     texts for what others did, with {event} and {count}, and for a line that left its list
-//   [data-live]                       a part with an id, replaced where it differs; with a value, only where the
-//                                     value differs (a form that is being filled in stays)
-//   [data-live-list]                  a list whose lines have ids: lines change in place and none moves. With the value
-//                                     "needed", only news about its lines or about requests that need the reader reload it
+//                                     texts for others' actions, with {event} and {count}, and for a row that left its list
+//   [data-live]                       an element with an id, replaced when it changes. If the attribute has a value, replaced
+//                                     only when that value changes, so that a half-filled form stays
+//   [data-live-list]                  a list whose rows have ids. Rows update in place and never move. With the value "needed",
+//                                     it reloads only for events about its rows or about requests that need the user's action
 //   [data-live-more="id"] [data-says-one] [data-says-other]
-//                                     says how many lines that list has gained
-//   [data-live-unsaid="#id"]          where text goes that was typed into a part that is replaced
-//   [data-live-again="1500"]          a page that waits for what is no event: it is asked for again after so many
-//                                     milliseconds, for as long as it says so
-//   [data-live-requests]              the page shows requests beside such lists
+//                                     shows how many new rows that list has
+//   [data-live-unsaid="#id"]          the field that receives unsent text if its own field is replaced
+//   [data-live-again="1500"]          refetches the page at this interval in milliseconds, for changes that emit no event
+//   [data-live-requests]              the page shows requests outside a live list
 //   [data-live-sessions]              the page shows break-glass sessions
-//   [data-request]                    the request that the page shows: its news are told in words
-//   [data-until-news]                 how things stood after the reader's last act: removed when others act on the request
-//                                     with this id, or else on the one that the page shows
-//   [data-refused="403"]              the page says why it shows nothing: the status that it came with
-//   [data-count="waiting"]            a number of the frame
-//   <count-down seconds>              how long something still lasts; at its end the page is asked for anew
+//   [data-request]                    the id of the displayed request, whose events are announced
+//   [data-until-news]                 the result of the user's last action. Removed when someone else acts on the request
+//                                     with this id, by default the displayed one
+//   [data-refused="403"]              the HTTP status of an error page
+//   [data-count="waiting"]            a counter in the navigation
+//   <count-down seconds>              the remaining time. The page is refetched when it runs out
 
-/** @typedef {import("./follow.js").News} News */
+/** @typedef {import("./follow.js").LiveUpdate} LiveUpdate */
 
 const root = /** @type {HTMLElement} */ (document.getElementById("live"));
-const me = root.dataset.me ?? "";
-const title = document.title;
+const memberId = root.dataset.me ?? "";
+const baseTitle = document.title;
 
-/** How long after news the page is asked for again: what comes together is drawn together. */
-const SOON = 80;
-/** The time over which pages spread their reloads for news that many of them get. */
-const SPREAD = 1_500;
-/** How long a sentence stays. */
-const READ = 8_000;
-/** How long to wait before asking again after trouble. */
-const LATER = 10_000;
-/** The script that follows the server. It stands beside this one. */
-const FOLLOW = new URL(root.dataset.follow ?? "", import.meta.url).href;
+/** The delay between an event and the refetch, so that a burst of events causes only one. */
+const REFRESH_DELAY_MS = 80;
+/** The maximum random delay before a refetch, for events that reach many pages at once. */
+const MAX_JITTER_MS = 1_500;
+const ANNOUNCEMENT_DURATION_MS = 8_000;
+const RETRY_DELAY_MS = 10_000;
+/** The URL of follow.js, resolved relative to this script. */
+const FOLLOW_SCRIPT_URL = new URL(root.dataset.follow ?? "", import.meta.url).href;
 
-let last = Number(root.dataset.since);
-/** The worker that follows for all pages of the reader. @type {MessagePort | undefined} */
-let shared;
-/** What follows for this page alone, where the browser has no shared workers. @type {import("./follow.js").Follower | undefined} */
-let own;
-/** What happened to which request lately, in words: for lines that leave a list. @type {Map<string, string>} */
-const said = new Map();
+let lastSequence = Number(root.dataset.since);
+/** The port of the worker that all of the member's pages share. @type {MessagePort | undefined} */
+let workerPort;
+/** This page's own client, if the browser has no shared workers. @type {import("./follow.js").LiveClient | undefined} */
+let pageClient;
+/** The latest event sentence by request id, shown on rows that leave a list. @type {Map<string, string>} */
+const latestEventText = new Map();
 
-// ---- Being told
+// ---- Receiving updates
 
 function connect() {
   try {
-    // One for each member: someone else who signs in to this browser gets another one.
-    const worker = new SharedWorker(FOLLOW, { name: me, type: "module" });
-    worker.onerror = connectAlone;
-    shared = worker.port;
-    shared.onmessage = ({ data }) => hear(data);
-    follow();
+    // The worker is named after the member, so someone else who signs in to this browser gets a separate one.
+    const worker = new SharedWorker(FOLLOW_SCRIPT_URL, { name: memberId, type: "module" });
+    worker.onerror = connectWithoutWorker;
+    workerPort = worker.port;
+    workerPort.onmessage = ({ data }) => onMessage(data);
+    subscribe();
   } catch {
-    connectAlone();
+    connectWithoutWorker();
   }
 }
 
-async function connectAlone() {
-  shared = undefined;
+async function connectWithoutWorker() {
+  workerPort = undefined;
   try {
-    const { Follower } = await import(FOLLOW);
-    own = new Follower(me, hear);
-    follow();
+    const { LiveClient } = await import(FOLLOW_SCRIPT_URL);
+    pageClient = new LiveClient(memberId, onMessage);
+    subscribe();
   } catch {
-    setTimeout(connect, LATER);
+    setTimeout(connect, RETRY_DELAY_MS);
   }
 }
 
-/** Follows from the last event that the page knows. A hidden page holds no connection of its own. */
-function follow() {
-  own?.start(last, !document.hidden);
-  shared?.postMessage(last);
+/** Subscribes from the last seen event. A hidden page without a worker polls instead of holding a connection. */
+function subscribe() {
+  pageClient?.start(lastSequence, !document.hidden);
+  workerPort?.postMessage(lastSequence);
 }
 
-function leave() {
-  own?.stop();
-  shared?.postMessage(null);
-  mark("stopped");
+function unsubscribe() {
+  pageClient?.stop();
+  workerPort?.postMessage(null);
+  setState("stopped");
 }
 
-/** For styles and tests. @param {string} state */
-function mark(state) {
+/** Exposes the connection state to styles and tests. @param {string} state */
+function setState(state) {
   root.dataset.state = state;
 }
 
 /** @param {import("./follow.js").Message} message */
-function hear({ state, news }) {
-  if (state) mark(state);
-  if (news) learn(news);
+function onMessage({ state, news }) {
+  if (state) setState(state);
+  if (news) applyUpdate(news);
 }
 
-/** @param {News} news */
-function learn({ last: newest, events, more, running, sessions, needed, counts }) {
-  const fresh = events.filter(({ sequence }) => sequence > last);
-  // News that another page asked for may tell nothing new here.
-  const isNew = newest > last;
-  last = Math.max(last, newest);
-  count(counts);
-  for (const { request, says } of fresh) said.set(request.id, says);
-  const shown = first("[data-request]")?.dataset.request;
-  const here = fresh.filter(({ request }) => request.id === shown);
-  if (here.length > 0) tell(here.filter(({ actor }) => actor?.id !== me));
-  outdate(fresh);
-  // Every page tells of the break-glass sessions that run; some show all that happens to them.
-  const follows = sessions && document.querySelector("[data-live-sessions]");
-  if (here.length > 0 || (fresh.some(({ actor }) => actor?.id === me) && first(LISTS))) soon();
-  else if ((isNew && (more || running || follows)) || concernsList(fresh, needed)) spread();
+/** @param {LiveUpdate} news */
+function applyUpdate({ last: newest, events, more, running, sessions, needed, counts }) {
+  const newEvents = events.filter(({ sequence }) => sequence > lastSequence);
+  // An update that another page triggered can contain nothing new for this one.
+  const isNew = newest > lastSequence;
+  lastSequence = Math.max(lastSequence, newest);
+  updateCounters(counts);
+  for (const { request, says } of newEvents) latestEventText.set(request.id, says);
+  const displayedId = query("[data-request]")?.dataset.request;
+  const displayedEvents = newEvents.filter(({ request }) => request.id === displayedId);
+  if (displayedEvents.length > 0) announceEvents(displayedEvents.filter(({ actor }) => actor?.id !== memberId));
+  removeOutdatedResult(newEvents);
+  // Every page shows the active break-glass sessions. Some pages also show every other change to sessions.
+  const hasSessionChanges = sessions && document.querySelector("[data-live-sessions]");
+  if (displayedEvents.length > 0 || (newEvents.some(({ actor }) => actor?.id === memberId) && query(LIST_SELECTOR))) scheduleRefresh();
+  else if ((isNew && (more || running || hasSessionChanges)) || affectsList(newEvents, needed)) scheduleJitteredRefresh();
 }
 
-const LISTS = "[data-live-list], [data-live-requests]";
+const LIST_SELECTOR = "[data-live-list], [data-live-requests]";
 
-/** @param {News["events"]} events @param {boolean} needed */
-function concernsList(events, needed) {
+/** @param {LiveUpdate["events"]} events @param {boolean} needed */
+function affectsList(events, needed) {
   if (events.length === 0) return false;
   const isShown = events.some(({ request }) => document.getElementById(`request-${request.id}`));
-  return all(LISTS).some((list) => list.dataset.liveList !== "needed" || needed || isShown);
+  return queryAll(LIST_SELECTOR).some((list) => list.dataset.liveList !== "needed" || needed || isShown);
 }
 
-/** Reloads at a random moment, so that the pages of a whole organization don't all ask at once. */
-function spread() {
-  if (!wanted) soon(SOON + Math.random() * SPREAD);
+/** Refreshes after a random delay, so that an organization's pages don't all hit the server at once. */
+function scheduleJitteredRefresh() {
+  if (!isRefreshPending) scheduleRefresh(REFRESH_DELAY_MS + Math.random() * MAX_JITTER_MS);
 }
 
 /** @param {Record<string, number>} counts */
-function count(counts) {
+function updateCounters(counts) {
   for (const [name, number] of Object.entries(counts)) {
-    for (const place of document.querySelectorAll(`[data-count="${name}"]`)) {
-      const before = place.textContent;
-      place.textContent = number > 99 ? "99+" : String(number);
-      const around = /** @type {HTMLElement | null} */ (place.closest("[data-counted]"));
-      if (around) around.hidden = number === 0;
-      if (name === "unread" && before !== place.textContent) spread();
+    for (const counter of document.querySelectorAll(`[data-count="${name}"]`)) {
+      const before = counter.textContent;
+      counter.textContent = number > 99 ? "99+" : String(number);
+      const wrapper = /** @type {HTMLElement | null} */ (counter.closest("[data-counted]"));
+      if (wrapper) wrapper.hidden = number === 0;
+      if (name === "unread" && before !== counter.textContent) scheduleJitteredRefresh();
     }
   }
-  document.title = counts.waiting > 0 ? `(${counts.waiting}) ${title}` : title;
+  document.title = counts.waiting > 0 ? `(${counts.waiting}) ${baseTitle}` : baseTitle;
 }
 
-/** Says what others did, so that nobody wonders why the page changed. @param {News["events"]} events */
-function tell(events) {
+/** Announces other people's actions, to explain why the page changed. @param {LiveUpdate["events"]} events */
+function announceEvents(events) {
   const newest = events.at(-1);
   if (!newest) return;
   const { saysNews = "", saysMoreNews = "" } = root.dataset;
   const text = events.length > 1 ? saysMoreNews.replaceAll("{count}", String(events.length - 1)) : saysNews;
-  // A function keeps a `$` in the event as it is.
-  say(text.replaceAll("{event}", () => newest.says));
+  // A replacer function prevents `$` from being read as a replacement pattern.
+  announce(text.replaceAll("{event}", () => newest.says));
 }
 
-/** What the reader did stays true. What it led to may not, once others act. @param {News["events"]} events */
-function outdate(events) {
-  const standing = first("[data-until-news]");
-  const about = standing?.dataset.untilNews || first("[data-request]")?.dataset.request;
-  if (events.some(({ request, actor }) => request.id === about && actor?.id !== me)) standing?.remove();
+/** Removes the result of the user's last action once someone else acts on the request. @param {LiveUpdate["events"]} events */
+function removeOutdatedResult(events) {
+  const result = query("[data-until-news]");
+  const requestId = result?.dataset.untilNews || query("[data-request]")?.dataset.request;
+  if (events.some(({ request, actor }) => request.id === requestId && actor?.id !== memberId)) result?.remove();
 }
 
 /** @type {number | undefined} */
-let silence;
+let announcementTimer;
 
 /** @param {string} sentence */
-function say(sentence) {
+function announce(sentence) {
   root.textContent = sentence;
-  clearTimeout(silence);
-  silence = setTimeout(() => (root.textContent = ""), READ);
+  clearTimeout(announcementTimer);
+  announcementTimer = setTimeout(() => (root.textContent = ""), ANNOUNCEMENT_DURATION_MS);
 }
 
-// ---- Drawing
+// ---- Updating the page
 
 /** @type {number | undefined} */
-let waiting;
-let drawing = false;
-let wanted = false;
+let refreshTimer;
+let isRefreshing = false;
+let isRefreshPending = false;
 
-function soon(delay = SOON) {
-  wanted = true;
-  // One after the other, so that what is drawn last is the newest.
-  if (document.hidden || drawing) return;
-  clearTimeout(waiting);
-  waiting = setTimeout(draw, delay);
+function scheduleRefresh(delay = REFRESH_DELAY_MS) {
+  isRefreshPending = true;
+  // Refreshes run one at a time, so that an older response can't overwrite a newer one.
+  if (document.hidden || isRefreshing) return;
+  clearTimeout(refreshTimer);
+  refreshTimer = setTimeout(refresh, delay);
 }
 
-async function draw() {
-  wanted = false;
-  drawing = true;
-  const address = location.href;
+async function refresh() {
+  isRefreshPending = false;
+  isRefreshing = true;
+  const url = location.href;
   const page = await fetchPage();
-  drawing = false;
-  // A filter that applied meanwhile made another page of it (see filter-form.js).
-  if (address !== location.href) wanted = true;
-  else if (page) show(page);
-  if (isOver) return;
-  // A server that has trouble is asked again later.
-  if (!page || wanted) soon(page ? SOON : LATER);
-  else again();
+  isRefreshing = false;
+  // The URL changed during the fetch, because a filter was applied (see filter-form.js).
+  if (url !== location.href) isRefreshPending = true;
+  else if (page) patchPage(page);
+  if (hasSessionEnded) return;
+  // Back off if the fetch failed.
+  if (!page || isRefreshPending) scheduleRefresh(page ? REFRESH_DELAY_MS : RETRY_DELAY_MS);
+  else schedulePoll();
 }
 
-/** Whether the reader signed out, or reads as another member by now: the page then stays as it is, with what was typed. */
-let isOver = false;
+/** Whether the user signed out or switched members. The page then stops updating, which preserves typed text. */
+let hasSessionEnded = false;
 
-/** The page as it is now; nothing where the server cannot be reached or has trouble. */
+/** Refetches the current page. Returns nothing if the request fails, the status changed or the session ended. */
 async function fetchPage() {
   try {
-    const answer = await fetch(location.href, { headers: { accept: "text/html", "x-live": "true" } });
-    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-    const reader = page.getElementById("live")?.dataset.me;
-    isOver = reader === undefined ? answer.ok : reader !== me;
-    if (isOver) return leave();
-    // A page that says why it shows nothing is as good as any, as long as it still says so.
-    const shown = Number(first("[data-refused]")?.dataset.refused ?? 200);
-    if (!answer.redirected && answer.status === shown) return page;
-    // What the page shows is gone, the reader may not see it any more, or now may.
-    if (answer.redirected || [200, 401, 403, 404].includes(answer.status)) location.reload();
+    const response = await fetch(location.href, { headers: { accept: "text/html", "x-live": "true" } });
+    const page = new DOMParser().parseFromString(await response.text(), "text/html");
+    const pageMemberId = page.getElementById("live")?.dataset.me;
+    hasSessionEnded = pageMemberId === undefined ? response.ok : pageMemberId !== memberId;
+    if (hasSessionEnded) return unsubscribe();
+    // An error page is patched like any other, as long as its status stays the same.
+    const currentStatus = Number(query("[data-refused]")?.dataset.refused ?? 200);
+    if (!response.redirected && response.status === currentStatus) return page;
+    // The resource was deleted, or the user lost or gained access to it.
+    if (response.redirected || [200, 401, 403, 404].includes(response.status)) location.reload();
   } catch {
-    // Out of reach.
+    // The server is unreachable. The caller retries.
   }
   return null;
 }
 
 /** @param {string} selector @param {ParentNode} within @returns {HTMLElement | null} */
-const first = (selector, within = document) => within.querySelector(selector);
+const query = (selector, within = document) => within.querySelector(selector);
 
 /** @param {string} selector @param {ParentNode} within @returns {HTMLElement[]} */
-const all = (selector, within = document) => [...within.querySelectorAll(selector)].filter((one) => one instanceof HTMLElement);
+const queryAll = (selector, within = document) =>
+  [...within.querySelectorAll(selector)].filter((element) => element instanceof HTMLElement);
 
 /** @param {Document} page */
-function show(page) {
-  for (const part of all("[data-live]")) swap(part, page.getElementById(part.id));
-  for (const list of all("[data-live-list]")) merge(list, page.getElementById(list.id));
+function patchPage(page) {
+  for (const part of queryAll("[data-live]")) replacePart(part, page.getElementById(part.id));
+  for (const list of queryAll("[data-live-list]")) mergeList(list, page.getElementById(list.id));
 }
 
-/** Looks again after a while, where the page says that something is about to come of which nobody tells. */
-function again() {
-  const part = first("[data-live-again]");
-  if (part) soon(Number(part.dataset.liveAgain));
+/** Schedules a refresh if the page waits for a change that emits no event. */
+function schedulePoll() {
+  const part = query("[data-live-again]");
+  if (part) scheduleRefresh(Number(part.dataset.liveAgain));
 }
 
-/** Whether the reader is in the middle of something there. @param {Element} part */
-const inUse = (part) => part.querySelector(":popover-open, dialog[open]") !== null || part.matches(":popover-open");
+/** Returns whether the element is or contains an open popover or dialog. @param {Element} part */
+const hasOpenOverlay = (part) => part.querySelector(":popover-open, dialog[open]") !== null || part.matches(":popover-open");
 
 /** @param {HTMLElement} old @param {HTMLElement | null} fresh */
-function swap(old, fresh) {
-  if (!fresh || inUse(old)) return;
-  unfold(old, fresh);
+function replacePart(old, fresh) {
+  if (!fresh || hasOpenOverlay(old)) return;
+  copyOpenDetails(old, fresh);
   const [before, after] = [old.dataset.live, fresh.dataset.live];
   if (before === after && (before !== "" || old.outerHTML === fresh.outerHTML)) return;
-  const unsaid = typed(old);
-  const focused = inside(old);
-  for (const one of fresh.querySelectorAll("[id]")) {
-    if (!document.getElementById(one.id)) one.classList.add("is-new");
+  const drafts = collectDrafts(old);
+  const focused = focusedWithin(old);
+  for (const element of fresh.querySelectorAll("[id]")) {
+    if (!document.getElementById(element.id)) element.classList.add("is-new");
   }
   old.replaceWith(document.adoptNode(fresh));
-  // The browser runs no script of a page that was only fetched. What was loaded before isn't loaded again. After an update of
-  // the server a script is another, and fails: elements stay as the old one defined them.
+  // Scripts in a parsed document don't run, so import them. Loaded modules aren't loaded twice. After a server upgrade a script
+  // has a new URL and fails to redefine its element, so the old definition stays.
   for (const script of fresh.querySelectorAll("script")) if (script.src) import(script.src).catch(() => {});
-  for (const { name, value } of unsaid) keep(fresh, name, value);
-  refocus(fresh, focused);
+  for (const { name, value } of drafts) restoreDraft(fresh, name, value);
+  restoreFocus(fresh, focused);
 }
 
-/** What the reader unfolded stays so. @param {Element} old @param {Element} fresh */
-function unfold(old, fresh) {
-  const [mine, theirs] = [old.querySelectorAll("details"), fresh.querySelectorAll("details")];
-  if (mine.length === theirs.length) theirs.forEach((one, at) => (one.open = mine[at]?.open ?? false));
+/** Copies the open state of each <details> to the replacement. @param {Element} old @param {Element} fresh */
+function copyOpenDetails(old, fresh) {
+  const [oldDetails, freshDetails] = [old.querySelectorAll("details"), fresh.querySelectorAll("details")];
+  if (oldDetails.length === freshDetails.length) freshDetails.forEach((details, index) => (details.open = oldDetails[index]?.open ?? false));
 }
 
-/** What has the focus in a part. @param {Element} part */
-const inside = (part) => (part.contains(document.activeElement) ? document.activeElement : null);
+/** @param {Element} part */
+const focusedWithin = (part) => (part.contains(document.activeElement) ? document.activeElement : null);
 
-/** The attributes by which an element is found again. */
-const ALIKE = ["id", "name", "href", "for", "popovertarget"];
+/** The attributes that match an element to its replacement. */
+const IDENTITY_ATTRIBUTES = ["id", "name", "href", "for", "popovertarget"];
 
-/** Gives the focus to what took the place of what had it, and the caret its place. @param {Element} part @param {Element | null} before */
-function refocus(part, before) {
-  if (!before) return;
-  const alike = (/** @type {Element} */ one) => ALIKE.every((name) => one.getAttribute(name) === before.getAttribute(name));
-  const found = all(before.tagName, part).filter(alike);
-  const says = (/** @type {Element} */ one) => `${one.getAttribute("aria-label")} ${one.textContent}`;
-  const same = found.find((one) => says(one) === says(before));
-  // Another button would do something else when it is pressed.
-  const now = same ?? (before instanceof HTMLButtonElement && found.length > 1 ? undefined : found[0]);
-  now?.focus({ preventScroll: true });
-  if (before instanceof HTMLTextAreaElement && now instanceof HTMLTextAreaElement) now.setSelectionRange(before.selectionStart, before.selectionEnd);
+/** Moves focus and the text selection to the replacement of the focused element. @param {Element} part @param {Element | null} previous */
+function restoreFocus(part, previous) {
+  if (!previous) return;
+  const hasSameAttributes = (/** @type {Element} */ element) =>
+    IDENTITY_ATTRIBUTES.every((name) => element.getAttribute(name) === previous.getAttribute(name));
+  const candidates = queryAll(previous.tagName, part).filter(hasSameAttributes);
+  const accessibleText = (/** @type {Element} */ element) => `${element.getAttribute("aria-label")} ${element.textContent}`;
+  const exactMatch = candidates.find((element) => accessibleText(element) === accessibleText(previous));
+  // Don't guess among several buttons: pressing the wrong one would do something else.
+  const replacement = exactMatch ?? (previous instanceof HTMLButtonElement && candidates.length > 1 ? undefined : candidates[0]);
+  replacement?.focus({ preventScroll: true });
+  if (previous instanceof HTMLTextAreaElement && replacement instanceof HTMLTextAreaElement) {
+    replacement.setSelectionRange(previous.selectionStart, previous.selectionEnd);
+  }
 }
 
-/** What was typed into a part, by the names of its fields. @param {Element} part */
-function typed(part) {
+/** Returns the names and values of the text fields that the user edited. @param {Element} part */
+function collectDrafts(part) {
   /** @type {NodeListOf<HTMLTextAreaElement | HTMLInputElement>} */
   const fields = part.querySelectorAll("textarea, input[type=text]");
   return [...fields].filter((field) => field.value !== field.defaultValue).map(({ name, value }) => ({ name, value }));
 }
 
 /**
- * Puts what was typed where it can still be said: into the same field, or where the part says.
+ * Restores unsent text into the field with the same name, or else into the part's [data-live-unsaid] field.
  * @param {HTMLElement} part @param {string} name @param {string} text
  */
-function keep(part, name, text) {
-  const same = part.querySelector(`[name="${name}"]`);
-  const other = part.dataset.liveUnsaid ? document.querySelector(part.dataset.liveUnsaid) : null;
-  const field = /** @type {HTMLTextAreaElement | HTMLInputElement | null} */ (same ?? other);
+function restoreDraft(part, name, text) {
+  const sameField = part.querySelector(`[name="${name}"]`);
+  const fallbackField = part.dataset.liveUnsaid ? document.querySelector(part.dataset.liveUnsaid) : null;
+  const field = /** @type {HTMLTextAreaElement | HTMLInputElement | null} */ (sameField ?? fallbackField);
   if (!field) return;
-  // What was typed isn't lost from sight.
-  const fold = field.closest("details");
-  if (fold) fold.open = true;
-  // A comment that was begun there stays, too.
-  field.value = field === other && field.value !== "" ? `${field.value}\n\n${text}` : text;
+  // Keep the restored text visible.
+  const details = field.closest("details");
+  if (details) details.open = true;
+  // Append to any text that the fallback field already has.
+  field.value = field === fallbackField && field.value !== "" ? `${field.value}\n\n${text}` : text;
   field.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
 /**
- * Lines change where they are. What left the list stays, marked, until the reader looks anew; so do new lines wait.
+ * Updates rows in place. Until the user reloads, removed rows stay and are marked as gone, and new rows are only counted.
  * @param {Element} list @param {Element | null} fresh
  */
-function merge(list, fresh) {
+function mergeList(list, fresh) {
   if (!fresh) return;
-  const [mine, theirs] = [list, fresh].map((of) => new Map(all("li[id]", of).map((line) => [line.id, line])));
-  if (!mine || !theirs) return;
-  if (mine.size === 0 || theirs.size === 0) {
-    if (mine.size !== theirs.size) list.replaceChildren(...fresh.childNodes);
-    return changed(list);
+  const [oldRows, freshRows] = [list, fresh].map((parent) => new Map(queryAll("li[id]", parent).map((row) => [row.id, row])));
+  if (!oldRows || !freshRows) return;
+  if (oldRows.size === 0 || freshRows.size === 0) {
+    if (oldRows.size !== freshRows.size) list.replaceChildren(...fresh.childNodes);
+    return notifyListChanged(list);
   }
-  const ids = [...mine.keys()];
-  const added = [...theirs.keys()].filter((id) => !mine.has(id)).length;
-  // New lines push the last ones to the next page, where they are still in the list.
-  const end = added > 0 ? ids.findLastIndex((id) => theirs.has(id)) : ids.length;
-  for (const [at, [id, line]] of [...mine].entries()) {
-    const now = theirs.get(id);
-    if (now) unfold(line, now);
-    if (now && (line.dataset.gone !== undefined || line.innerHTML !== now.innerHTML)) change(line, now);
-    else if (!now && (at < end || said.has(requestOf(line)))) gone(line);
+  const ids = [...oldRows.keys()];
+  const added = [...freshRows.keys()].filter((id) => !oldRows.has(id)).length;
+  // New rows push the last ones to the next page, so those aren't gone.
+  const end = added > 0 ? ids.findLastIndex((id) => freshRows.has(id)) : ids.length;
+  for (const [index, [id, row]] of [...oldRows].entries()) {
+    const freshRow = freshRows.get(id);
+    if (freshRow) copyOpenDetails(row, freshRow);
+    if (freshRow && (row.dataset.gone !== undefined || row.innerHTML !== freshRow.innerHTML)) replaceRow(row, freshRow);
+    else if (!freshRow && (index < end || latestEventText.has(requestIdOf(row)))) markRowGone(row);
   }
-  changed(list);
-  const more = first(`[data-live-more="${list.id}"]`);
-  const number = more && first("[data-number]", more);
+  notifyListChanged(list);
+  const more = query(`[data-live-more="${list.id}"]`);
+  const number = more && query("[data-number]", more);
   if (!number) return;
   more.hidden = added === 0;
   const { saysOne = "", saysOther = "" } = more.dataset;
   number.textContent = added === 1 ? saysOne : saysOther.replaceAll("{count}", String(added));
 }
 
-/** Whoever counts what is chosen counts anew. @param {Element} list */
-const changed = (list) => list.querySelector("ul")?.dispatchEvent(new Event("change", { bubbles: true }));
+/** Triggers a recount of the selected rows (see row-selection.js). @param {Element} list */
+const notifyListChanged = (list) => list.querySelector("ul")?.dispatchEvent(new Event("change", { bubbles: true }));
 
-/** @param {Element} line */
-const requestOf = (line) => line.id.replace(/^request-/, "");
+/** @param {Element} row */
+const requestIdOf = (row) => row.id.replace(/^request-/, "");
 
-/** @param {Element} line @returns {NodeListOf<HTMLInputElement>} */
-const boxes = (line) => line.querySelectorAll("input[type=checkbox]");
+/** @param {Element} row @returns {NodeListOf<HTMLInputElement>} */
+const checkboxes = (row) => row.querySelectorAll("input[type=checkbox]");
 
-/** @param {HTMLElement} line @param {HTMLElement} now */
-function change(line, now) {
-  const chosen = [...boxes(line)].filter(({ checked }) => checked).map(({ value }) => value);
-  const focused = inside(line);
-  now = document.adoptNode(now);
-  line.replaceWith(now);
-  for (const box of boxes(now)) box.checked = chosen.includes(box.value);
-  refocus(now, focused);
+/** @param {HTMLElement} row @param {HTMLElement} freshRow */
+function replaceRow(row, freshRow) {
+  const checkedValues = [...checkboxes(row)].filter(({ checked }) => checked).map(({ value }) => value);
+  const focused = focusedWithin(row);
+  freshRow = document.adoptNode(freshRow);
+  row.replaceWith(freshRow);
+  for (const box of checkboxes(freshRow)) box.checked = checkedValues.includes(box.value);
+  restoreFocus(freshRow, focused);
 }
 
-/** @param {HTMLElement} line */
-function gone(line) {
-  if (line.dataset.gone !== undefined) return;
-  line.dataset.gone = "";
-  for (const box of boxes(line)) box.remove();
-  const place = line.querySelector("[data-live-gone]");
-  if (place) place.textContent = said.get(requestOf(line)) ?? root.dataset.saysGone ?? "";
+/** @param {HTMLElement} row */
+function markRowGone(row) {
+  if (row.dataset.gone !== undefined) return;
+  row.dataset.gone = "";
+  for (const box of checkboxes(row)) box.remove();
+  const note = row.querySelector("[data-live-gone]");
+  if (note) note.textContent = latestEventText.get(requestIdOf(row)) ?? root.dataset.saysGone ?? "";
 }
 
-// ---- Time that runs out
+// ---- Countdown
 
-/** Minutes and seconds, counted down. The server writes what is left when the page is made. */
+/** A countdown timer. The server renders the initial remaining time. */
 class CountDown extends HTMLElement {
-  end = 0;
+  endsAt = 0;
   /** @type {number | undefined} */
-  ticking;
+  timer;
 
   connectedCallback() {
-    // Counted from when it came, so the reader's clock may be wrong, and a tab that slept catches up.
-    this.end = Date.now() + Number(this.getAttribute("seconds")) * 1000;
-    this.ticking = setInterval(() => this.tick(), 500);
+    // The deadline is relative to now, so a wrong system clock doesn't matter and a suspended tab catches up.
+    this.endsAt = Date.now() + Number(this.getAttribute("seconds")) * 1000;
+    this.timer = setInterval(() => this.tick(), 500);
   }
 
   disconnectedCallback() {
-    clearInterval(this.ticking);
+    clearInterval(this.timer);
   }
 
   tick() {
-    const left = Math.max(0, Math.ceil((this.end - Date.now()) / 1000));
-    const [hours, minutes, seconds] = [Math.floor(left / 3600), Math.floor(left / 60) % 60, left % 60];
-    const two = (/** @type {number} */ number) => String(number).padStart(2, "0");
-    this.textContent = hours > 0 ? `${hours}:${two(minutes)}:${two(seconds)}` : `${minutes}:${two(seconds)}`;
-    if (left > 0) return;
-    clearInterval(this.ticking);
-    say(this.getAttribute("over") ?? "");
-    soon();
+    const remaining = Math.max(0, Math.ceil((this.endsAt - Date.now()) / 1000));
+    const [hours, minutes, seconds] = [Math.floor(remaining / 3600), Math.floor(remaining / 60) % 60, remaining % 60];
+    const pad = (/** @type {number} */ number) => String(number).padStart(2, "0");
+    this.textContent = hours > 0 ? `${hours}:${pad(minutes)}:${pad(seconds)}` : `${minutes}:${pad(seconds)}`;
+    if (remaining > 0) return;
+    clearInterval(this.timer);
+    announce(this.getAttribute("over") ?? "");
+    scheduleRefresh();
   }
 }
 
-// ---- Beginning and ending
+// ---- Page lifecycle
 
 document.addEventListener("visibilitychange", () => {
-  if (own || (!document.hidden && root.dataset.state !== "following")) follow();
-  if (wanted) soon();
+  if (pageClient || (!document.hidden && root.dataset.state !== "following")) subscribe();
+  if (isRefreshPending) scheduleRefresh();
 });
-// A page that comes back from the browser's memory is as old as when it was left.
+// A page restored from the back/forward cache has missed updates.
 window.addEventListener("pageshow", ({ persisted }) => {
   if (!persisted) return;
-  follow();
-  soon();
+  subscribe();
+  scheduleRefresh();
 });
-window.addEventListener("pagehide", leave);
+window.addEventListener("pagehide", unsubscribe);
 
-// What came back with a refusal was typed, and is kept like what is typed now.
-for (const field of all("[data-live] textarea")) {
+// Text that the server echoed back after a failed submit is a draft too. Clear `defaultValue` so that it counts as edited.
+for (const field of queryAll("[data-live] textarea")) {
   if (!(field instanceof HTMLTextAreaElement) || field.defaultValue === "") continue;
   const text = field.value;
   field.defaultValue = "";
@@ -425,6 +425,6 @@ for (const field of all("[data-live] textarea")) {
 }
 
 customElements.define("count-down", CountDown);
-count({ waiting: Number(root.dataset.waiting) });
-again();
+updateCounters({ waiting: Number(root.dataset.waiting) });
+schedulePoll();
 connect();

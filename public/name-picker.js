@@ -1,45 +1,44 @@
-// Searches a long list while someone types, and turns what they pick into check boxes.
+// A combobox that searches a long list and adds each picked name as a checkbox.
 //
 //   <name-picker plural="teams" separators=",">     a name ends at any of these characters
-//     unknown="No environment here …"               any name can be picked; this stands beside one that isn't in the list
+//     unknown="No environment here …"               allows any name, and shows this text beside one that isn't in the list
 //     data-says-found, -none, -added, -removed      texts for the status, with {count} or {name}
-//     .chips                                        the check boxes
-//     .picker-search > <input list="a datalist">    an option may have [data-value]: what its check box sends
+//     .chips                                        the checkboxes
+//     .picker-search > <input list="a datalist">    an option can have [data-value], the value of its checkbox
 //     [role=status]
 //   </name-picker>
 //
-// Whoever follows the form hears a `change` event when something is picked. What is picked also stays with the page in the
-// browser's history: a browser that comes back fills in only the fields that the server wrote.
+// Picking a name fires a `change` event. Picked names are also saved in `history.state`, because on back navigation the browser
+// restores only server-rendered fields.
 
-/** How many are offered at once. */
-const MOST = 30;
+const MAX_SUGGESTIONS = 30;
 
 /**
- * One that can be picked.
- * @typedef {object} Offer
- * @property {string} value What the form sends.
+ * A name that can be picked.
+ * @typedef {object} Suggestion
+ * @property {string} value The submitted value.
  * @property {string} label
- * @property {string} detail What else it is known by: an email address.
- * @property {string[]} keys Label and detail as they are searched.
+ * @property {string} detail Secondary text, such as an email address.
+ * @property {string[]} keys The label and detail, normalized for searching.
  */
 
 class NamePicker extends HTMLElement {
   /** @type {HTMLDataListElement | null} */
-  #suggested = null;
-  /** @type {Offer[] | undefined} */
-  #known;
-  /** @type {Offer[]} */
-  #found = [];
-  #active = 0;
+  #datalist = null;
+  /** @type {Suggestion[] | undefined} */
+  #cachedSuggestions;
+  /** @type {Suggestion[]} */
+  #matches = [];
+  #activeIndex = 0;
   #open = false;
-  /** Whether others heard of the name that is being typed. */
-  #told = false;
+  /** Whether the previous input was a complete name, and so reached the form's listeners. */
+  #wasComplete = false;
   #list = document.createElement("ul");
 
   connectedCallback() {
     const [field, list] = [this.#field, this.#list];
-    // The browser's own list would cover this one.
-    this.#suggested ??= /** @type {HTMLDataListElement | null} */ (field.list);
+    // The native datalist popup would cover the listbox.
+    this.#datalist ??= /** @type {HTMLDataListElement | null} */ (field.list);
     field.removeAttribute("list");
     field.setAttribute("role", "combobox");
     field.setAttribute("aria-autocomplete", "list");
@@ -48,75 +47,75 @@ class NamePicker extends HTMLElement {
     list.setAttribute("role", "listbox");
     list.setAttribute("aria-label", this.#plural);
     field.oninput = (event) => {
-      // Half a name says nothing yet: others hear of it once it is whole, picked or left.
-      const whole = this.#isWhole();
-      if (!whole && !this.#told) event.stopPropagation();
-      this.#told = whole;
-      this.#offer(this.#typed !== "");
+      // Hide partial names from the form's listeners. They get an event once the name is complete or picked, or on blur.
+      const isComplete = this.#isCompleteName();
+      if (!isComplete && !this.#wasComplete) event.stopPropagation();
+      this.#wasComplete = isComplete;
+      this.#setOpen(this.#typed !== "");
     };
     field.onkeydown = (event) => {
-      // While an input method composes a name, the keys are for that.
-      if (!event.isComposing && this.#press(event.key)) event.preventDefault();
+      // During IME composition, keys belong to the input method.
+      if (!event.isComposing && this.#handleKey(event.key)) event.preventDefault();
     };
-    field.onblur = () => this.#offer(false);
-    // The field keeps the focus: leaving it closes the list.
+    field.onblur = () => this.#setOpen(false);
+    // Keep focus in the field, because a blur closes the list.
     list.onmousedown = (event) => event.preventDefault();
     list.onclick = ({ target }) => {
       const option = target instanceof Element && target.closest("li");
       if (option) this.#pick([...list.children].indexOf(option));
     };
-    if (isBack()) this.#restore();
-    this.onchange = () => this.#remember();
-    this.#remember();
-    this.#offer(false);
+    if (isBackNavigation()) this.#restore();
+    this.onchange = () => this.#save();
+    this.#save();
+    this.#setOpen(false);
   }
 
   /**
-   * Does what a key stands for. Returns whether it stands for anything here.
+   * Returns whether the key was handled.
    * @param {string} key
    */
-  #press(key) {
-    const [found, place] = [this.#found.length, this.#active];
-    if ((key === "ArrowDown" || key === "ArrowUp") && !this.#open) this.#offer(true);
-    else if (key === "ArrowDown" && found > 0) this.#choose((place + 1) % found);
-    else if (key === "ArrowUp" && found > 0) this.#choose((place + found - 1) % found);
-    else if (key === "Enter" && found > 0) this.#pick(place);
-    else if (key === "Escape" && this.#open) this.#offer(false);
-    else if (key === "Backspace" && this.#field.value === "") return this.#drop();
-    // A name that isn't there is no reason to send the form.
+  #handleKey(key) {
+    const [matchCount, index] = [this.#matches.length, this.#activeIndex];
+    if ((key === "ArrowDown" || key === "ArrowUp") && !this.#open) this.#setOpen(true);
+    else if (key === "ArrowDown" && matchCount > 0) this.#highlight((index + 1) % matchCount);
+    else if (key === "ArrowUp" && matchCount > 0) this.#highlight((index + matchCount - 1) % matchCount);
+    else if (key === "Enter" && matchCount > 0) this.#pick(index);
+    else if (key === "Escape" && this.#open) this.#setOpen(false);
+    else if (key === "Backspace" && this.#field.value === "") return this.#removeLast();
+    // Enter on an unknown name must not submit the form.
     else return key === "Enter" && this.#field.value.trim() !== "";
     return true;
   }
 
   /**
-   * Shows what fits what is typed, or closes the list.
+   * Opens the list with the current matches, or closes it.
    * @param {boolean} open
    */
-  #offer(open) {
+  #setOpen(open) {
     this.#open = open;
     const { shown, count } = open ? this.#search() : { shown: [], count: 0 };
-    this.#found = shown;
-    this.#list.replaceChildren(...this.#found.map(option));
-    if (this.#found.length > 0) this.#field.after(this.#list);
+    this.#matches = shown;
+    this.#list.replaceChildren(...this.#matches.map(renderOption));
+    if (this.#matches.length > 0) this.#field.after(this.#list);
     else this.#list.remove();
-    this.#choose(0);
+    this.#highlight(0);
     if (!open || this.#typed === "") return;
     const { saysFound = "", saysNone = "" } = this.dataset;
-    this.#say(count === 0 ? saysNone : saysFound.replaceAll("{count}", String(count)));
+    this.#setStatus(count === 0 ? saysNone : saysFound.replaceAll("{count}", String(count)));
   }
 
   /**
-   * Marks an option. The field keeps the focus.
-   * @param {number} place
+   * Highlights an option. Focus stays in the field.
+   * @param {number} index
    */
-  #choose(place) {
-    this.#active = place;
+  #highlight(index) {
+    this.#activeIndex = index;
     const options = [...this.#list.children];
-    for (const [at, one] of options.entries()) {
-      one.id = `${this.#list.id}-${at}`;
-      one.setAttribute("aria-selected", String(at === place));
+    for (const [position, option] of options.entries()) {
+      option.id = `${this.#list.id}-${position}`;
+      option.setAttribute("aria-selected", String(position === index));
     }
-    const active = options[place];
+    const active = options[index];
     active?.scrollIntoView({ block: "nearest" });
     this.#field.setAttribute("aria-expanded", String(active !== undefined));
     for (const [name, id] of [["aria-controls", this.#list.id], ["aria-activedescendant", active?.id ?? ""]]) {
@@ -125,48 +124,48 @@ class NamePicker extends HTMLElement {
     }
   }
 
-  /** Whether what is typed is the name of one that can be picked. */
-  #isWhole() {
-    const wanted = key(this.#typed);
-    return wanted !== "" && this.#offers.some(({ keys }) => keys.includes(wanted));
+  /** Returns whether the typed text matches a suggestion exactly. */
+  #isCompleteName() {
+    const query = searchKey(this.#typed);
+    return query !== "" && this.#suggestions.some(({ keys }) => keys.includes(query));
   }
 
-  /** All that can be picked, made when they are first needed: a page can have several pickers for thousands of people. */
-  get #offers() {
-    this.#known ??= [...(this.#suggested?.options ?? [])].map(offer);
-    return this.#known;
+  /** All suggestions. Built lazily, because a page can have several pickers with thousands of people each. */
+  get #suggestions() {
+    this.#cachedSuggestions ??= [...(this.#datalist?.options ?? [])].map(toSuggestion);
+    return this.#cachedSuggestions;
   }
 
   /**
-   * Those that fit what is typed and aren't picked yet. Names that begin with it come first.
-   * @returns {{ shown: Offer[], count: number }} The first of them, and how many there are in all.
+   * Finds the unpicked suggestions that match the typed text. Matches at the start of a word come first.
+   * @returns {{ shown: Suggestion[], count: number }} The matches to display, and the total count.
    */
   #search() {
     const typed = this.#typed.trim();
-    const wanted = key(typed);
+    const query = searchKey(typed);
     const picked = this.#boxes.map(({ value }) => value);
-    const fits = this.#offers.filter(({ value, keys }) => !picked.includes(value) && keys.some((key) => key.includes(wanted)));
-    const begins = fits.filter(({ keys }) => ` ${keys[0]}`.includes(` ${wanted}`));
-    const found = [...begins, ...fits.filter((offer) => !begins.includes(offer))].slice(0, MOST);
+    const matches = this.#suggestions.filter(({ value, keys }) => !picked.includes(value) && keys.some((key) => key.includes(query)));
+    const prefixMatches = matches.filter(({ keys }) => ` ${keys[0]}`.includes(` ${query}`));
+    const found = [...prefixMatches, ...matches.filter((suggestion) => !prefixMatches.includes(suggestion))].slice(0, MAX_SUGGESTIONS);
     const unknown = this.getAttribute("unknown");
-    const isKnown = [...picked, ...found.map(({ label }) => label)].some((name) => key(name) === wanted);
+    const isKnown = [...picked, ...found.map(({ label }) => label)].some((name) => searchKey(name) === query);
     if (unknown !== null && typed !== "" && !isKnown) found.push({ value: typed, label: typed, detail: unknown, keys: [] });
-    return { shown: found, count: found.length + Math.max(fits.length - MOST, 0) };
+    return { shown: found, count: found.length + Math.max(matches.length - MAX_SUGGESTIONS, 0) };
   }
 
-  /** @param {number} place */
-  #pick(place) {
-    const picked = this.#found[place];
+  /** @param {number} index */
+  #pick(index) {
+    const picked = this.#matches[index];
     const field = this.#field;
     if (!picked) return;
     this.#add(picked);
     field.value = field.value.slice(0, field.value.length - this.#typed.length);
-    this.#offer(false);
-    this.#tell(withName(this.dataset.saysAdded, picked.label));
+    this.#setOpen(false);
+    this.#notifyChange(withName(this.dataset.saysAdded, picked.label));
   }
 
   /**
-   * Adds a check box, unless there is one for this.
+   * Adds a checkbox unless one with this value exists.
    * @param {{ value: string, label: string }} picked
    */
   #add({ value, label: text }) {
@@ -175,47 +174,47 @@ class NamePicker extends HTMLElement {
     label.className = "choice choice-chip";
     const box = document.createElement("input");
     Object.assign(box, { type: "checkbox", name: `${this.#field.id}[]`, value, checked: true });
-    label.append(box, written("span", text));
+    label.append(box, createTextElement("span", text));
     this.querySelector(".chips")?.append(label);
   }
 
-  /** Ticks what was ticked when the reader left the page, and nothing else. */
+  /** Restores the selection that was saved in `history.state`. */
   #restore() {
     /** @type {{ value: string, label: string }[] | undefined} */
-    const ticked = history.state?.[this.#field.id];
-    if (!ticked) return;
-    for (const one of ticked) this.#add(one);
-    for (const box of this.#boxes) box.checked = ticked.some(({ value }) => value === box.value);
+    const saved = history.state?.[this.#field.id];
+    if (!saved) return;
+    for (const entry of saved) this.#add(entry);
+    for (const box of this.#boxes) box.checked = saved.some(({ value }) => value === box.value);
   }
 
-  #remember() {
-    const ticked = this.#boxes.filter(({ checked }) => checked);
-    const named = ticked.map((box) => ({ value: box.value, label: box.closest("label")?.querySelector("span")?.textContent ?? "" }));
-    history.replaceState({ ...history.state, [this.#field.id]: named }, "");
+  #save() {
+    const checkedBoxes = this.#boxes.filter(({ checked }) => checked);
+    const entries = checkedBoxes.map((box) => ({ value: box.value, label: box.closest("label")?.querySelector("span")?.textContent ?? "" }));
+    history.replaceState({ ...history.state, [this.#field.id]: entries }, "");
   }
 
-  /** Takes the last one away. Returns whether there was any. */
-  #drop() {
+  /** Removes the last checkbox. Returns false if there is none. */
+  #removeLast() {
     const last = this.#boxes.at(-1)?.closest("label");
     if (!last) return false;
     last.remove();
-    this.#tell(withName(this.dataset.saysRemoved, last.querySelector("span")?.textContent ?? ""));
+    this.#notifyChange(withName(this.dataset.saysRemoved, last.querySelector("span")?.textContent ?? ""));
     return true;
   }
 
-  /** @param {string} news */
-  #tell(news) {
-    this.#say(news);
+  /** @param {string} message */
+  #notifyChange(message) {
+    this.#setStatus(message);
     this.#field.dispatchEvent(new Event("change", { bubbles: true }));
   }
 
   /** @param {string} text */
-  #say(text) {
+  #setStatus(text) {
     const status = this.querySelector("[role=status]");
     if (status) status.textContent = text;
   }
 
-  /** The name that is being typed: what follows the last separator. */
+  /** The name being typed: the text after the last separator. */
   get #typed() {
     const separators = this.getAttribute("separators") ?? "";
     const text = this.#field.value;
@@ -237,45 +236,45 @@ class NamePicker extends HTMLElement {
 
 /** @param {string | undefined} text @param {string} name */
 function withName(text, name) {
-  // A function keeps a `$` in the name as it is.
+  // A replacer function prevents `$` from being read as a replacement pattern.
   return text?.replaceAll("{name}", () => name) ?? "";
 }
 
-/** Whether the reader came back to the page. Loaded anew, it is as the server wrote it. */
-function isBack() {
+/** Returns whether the page was reached with Back or Forward. A reload resets the picker instead. */
+function isBackNavigation() {
   const [visit] = performance.getEntriesByType("navigation");
   return visit instanceof PerformanceNavigationTiming && visit.type === "back_forward";
 }
 
-/** @param {HTMLOptionElement} option @returns {Offer} */
-function offer({ value: text, dataset, textContent }) {
+/** @param {HTMLOptionElement} option @returns {Suggestion} */
+function toSuggestion({ value: text, dataset, textContent }) {
   const name = textContent.trim();
   const [label, detail] = name ? [name, text] : [text, ""];
-  return { value: dataset.value ?? text, label, detail, keys: [key(label), key(detail)] };
+  return { value: dataset.value ?? text, label, detail, keys: [searchKey(label), searchKey(detail)] };
 }
 
-/** @param {Offer} offer */
-function option({ label, detail }) {
-  const line = document.createElement("li");
-  line.setAttribute("role", "option");
-  line.append(written("span", label));
-  if (detail) line.append(written("span", detail, "text-muted"));
-  return line;
+/** @param {Suggestion} suggestion */
+function renderOption({ label, detail }) {
+  const item = document.createElement("li");
+  item.setAttribute("role", "option");
+  item.append(createTextElement("span", label));
+  if (detail) item.append(createTextElement("span", detail, "text-muted"));
+  return item;
 }
 
-/** @param {string} name @param {string} text @param {string} [look] */
-function written(name, text, look) {
-  const element = document.createElement(name);
+/** @param {string} tagName @param {string} text @param {string} [className] */
+function createTextElement(tagName, text, className) {
+  const element = document.createElement(tagName);
   element.textContent = text;
-  if (look) element.className = look;
+  if (className) element.className = className;
   return element;
 }
 
 /**
- * The form in which names are compared, as the server does: spaces, capitals and composed letters make no difference.
+ * Normalizes whitespace, case and Unicode composition for comparing names, as the server does.
  * @param {string} name
  */
-function key(name) {
+function searchKey(name) {
   const plain = name.trim().replace(/\s+/g, " ").normalize("NFC").toUpperCase().toLowerCase();
   return plain.replaceAll("i\u0307", "i").normalize("NFC");
 }

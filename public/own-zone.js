@@ -7,7 +7,7 @@ class OwnZone extends HTMLElement {
     const field = this.querySelector("input");
     const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
     const isKnown = [...(field?.list?.options ?? [])].some(({ value }) => value === timeZone);
-    // What someone typed before this script came stays.
+    // Don't overwrite text typed before this script loaded.
     if (field && isKnown && field.value === field.defaultValue) field.value = timeZone;
   }
 }

@@ -1,27 +1,26 @@
-// Asks for a passkey before the form around it is sent.
+// Prompts for a passkey before the enclosing form is submitted.
 //
-//   <passkey-step action="/forms/…">     the address that says what the browser needs
-//     create                             makes a new passkey
+//   <passkey-step action="/forms/…">     the endpoint that returns the WebAuthn options
+//     create                             registers a new passkey
 //     only="approve"                     only for the button with this value
-//     data-says-…                        a text for each reason why there is no passkey
+//     data-says-…                        a message for each kind of failure
 //     <input type="hidden" name="passkey">
-//     [role=alert]                       why there is no passkey
+//     [role=alert]                       shows the error message
 //   </passkey-step>
 //
 // If the form has a field "code" and someone filled it in, no passkey is needed. Buttons with [data-passkey] are disabled
 // without this script.
 
 class PasskeyStep extends HTMLElement {
-  /** Whether the passkey is there, and the form on its way. */
-  #done = false;
-  /** Whether the browser is asking. */
-  #asking = false;
+  /** Whether the credential is filled in, so that the next submit can go through. */
+  #hasCredential = false;
+  #isPrompting = false;
   /** @type {HTMLFormElement | null} */
   #form = null;
 
   connectedCallback() {
     this.#form = this.closest("form");
-    // Before others hear that the form is sent.
+    // Use the capture phase to run before other submit listeners.
     this.#form?.addEventListener("submit", this, { capture: true });
     /** @type {NodeListOf<HTMLButtonElement>} */
     const buttons = (this.#form ?? this).querySelectorAll("button[data-passkey]");
@@ -35,16 +34,16 @@ class PasskeyStep extends HTMLElement {
   /** @param {Event} event */
   handleEvent(event) {
     if (!(event instanceof SubmitEvent) || !this.#isNeeded(event.submitter)) return;
-    // The next time it is sent, another one is needed.
-    if (this.#done) return void (this.#done = false);
+    // Each submit needs a new credential.
+    if (this.#hasCredential) return void (this.#hasCredential = false);
     event.preventDefault();
     event.stopImmediatePropagation();
-    if (!this.#asking) this.#ask(event.submitter);
+    if (!this.#isPrompting) this.#prompt(event.submitter);
   }
 
   /** @param {HTMLElement | null} button */
   #isNeeded(button) {
-    // Enter presses a button that sends nothing.
+    // Enter activates a button that doesn't submit the form.
     if (button?.getAttribute("formmethod") === "dialog") return false;
     const only = this.getAttribute("only");
     const code = this.#form?.elements.namedItem("code");
@@ -53,90 +52,96 @@ class PasskeyStep extends HTMLElement {
   }
 
   /** @param {HTMLElement | null} button */
-  async #ask(button) {
-    this.#asking = true;
-    this.#say("");
-    const { answer, problem = "" } = await answered(this.getAttribute("action") ?? "", this.hasAttribute("create"), this.dataset);
-    this.#asking = false;
+  async #prompt(button) {
+    this.#isPrompting = true;
+    this.#showError("");
+    const { answer, problem = "" } = await requestCredential(this.getAttribute("action") ?? "", this.hasAttribute("create"), this.dataset);
+    this.#isPrompting = false;
     const field = this.querySelector("input");
-    if (!answer || !field) return this.#say(problem);
+    if (!answer || !field) return this.#showError(problem);
     field.value = JSON.stringify(answer);
-    this.#done = true;
+    this.#hasCredential = true;
     this.#form?.requestSubmit(button);
   }
 
   /** @param {string} problem */
-  #say(problem) {
-    const place = this.querySelector("[role=alert]");
-    if (place) place.textContent = problem;
+  #showError(problem) {
+    const alert = this.querySelector("[role=alert]");
+    if (alert) alert.textContent = problem;
   }
 }
 
 /**
- * What the browser answers, its bytes as text, or why it doesn't.
- * @param {string} action @param {boolean} creates @param {DOMStringMap} words
+ * Runs the WebAuthn ceremony. Returns the base64url-encoded credential, or an error message.
+ * @param {string} action @param {boolean} isRegistration @param {DOMStringMap} messages
  * @returns {Promise<{ answer?: object, problem?: string }>}
  */
-async function answered(action, creates, words) {
+async function requestCredential(action, isRegistration, messages) {
   let needsPin = false;
   try {
     const response = await fetch(action, { method: "POST", body: new URLSearchParams(), headers: { accept: "application/json" } });
     const options = await response.json();
     if (!response.ok) return { problem: options.message };
-    if (options === null || !window.PublicKeyCredential) return { problem: words.saysUnavailable };
-    const publicKey = decoded(options);
+    if (options === null || !window.PublicKeyCredential) return { problem: messages.saysUnavailable };
+    const publicKey = decodeOptions(options);
     needsPin = options.userVerification === "required";
-    const found = await (creates ? navigator.credentials.create({ publicKey }) : navigator.credentials.get({ publicKey }));
-    if (!found) return { problem: words.saysNone };
-    return { answer: encoded(/** @type {PublicKeyCredential} */ (found), creates) };
+    const credential = await (isRegistration ? navigator.credentials.create({ publicKey }) : navigator.credentials.get({ publicKey }));
+    if (!credential) return { problem: messages.saysNone };
+    return { answer: encodeCredential(/** @type {PublicKeyCredential} */ (credential), isRegistration) };
   } catch (error) {
-    return { problem: reason(error, words, needsPin) };
+    return { problem: errorMessage(error, messages, needsPin) };
   }
 }
 
-/** @param {unknown} error @param {DOMStringMap} words @param {boolean} needsPin */
-function reason(error, words, needsPin) {
+/** @param {unknown} error @param {DOMStringMap} messages @param {boolean} needsPin */
+function errorMessage(error, messages, needsPin) {
   const name = error instanceof Error || error instanceof DOMException ? error.name : "";
-  if (name === "InvalidStateError") return words.saysExists;
-  if (name === "SecurityError") return words.saysWrongHost;
-  if (name === "NotAllowedError" || name === "AbortError") return needsPin ? words.saysNeedsPin : words.saysCancelled;
-  return words.saysFailed;
+  if (name === "InvalidStateError") return messages.saysExists;
+  if (name === "SecurityError") return messages.saysWrongHost;
+  if (name === "NotAllowedError" || name === "AbortError") return needsPin ? messages.saysNeedsPin : messages.saysCancelled;
+  return messages.saysFailed;
 }
 
 /**
- * Password managers answer with plain objects, so this relies on no class and no method.
- * @param {PublicKeyCredential} credential @param {boolean} creates
+ * Password managers return plain objects, so don't rely on the credential's class or methods.
+ * @param {PublicKeyCredential} credential @param {boolean} isRegistration
  */
-function encoded({ rawId, response }, creates) {
-  if (creates) {
+function encodeCredential({ rawId, response }, isRegistration) {
+  if (isRegistration) {
     const { clientDataJSON, attestationObject } = /** @type {AuthenticatorAttestationResponse} */ (response);
-    return { id: text(rawId), clientData: text(clientDataJSON), attestationObject: text(attestationObject) };
+    return { id: toBase64Url(rawId), clientData: toBase64Url(clientDataJSON), attestationObject: toBase64Url(attestationObject) };
   }
   const { clientDataJSON, authenticatorData, signature, userHandle } = /** @type {AuthenticatorAssertionResponse} */ (response);
-  const user = userHandle && userHandle.byteLength > 0 ? text(userHandle) : undefined;
-  return { id: text(rawId), clientData: text(clientDataJSON), authenticatorData: text(authenticatorData), signature: text(signature), user };
+  const user = userHandle && userHandle.byteLength > 0 ? toBase64Url(userHandle) : undefined;
+  return {
+    id: toBase64Url(rawId),
+    clientData: toBase64Url(clientDataJSON),
+    authenticatorData: toBase64Url(authenticatorData),
+    signature: toBase64Url(signature),
+    user,
+  };
 }
 
-/** The options with bytes where the server wrote text. @param {any} options */
-function decoded(options) {
-  const named = (/** @type {any[]} */ list) => list.map((one) => ({ ...one, id: bytes(one.id) }));
+/** Decodes the base64url fields of the server's options. @param {any} options */
+function decodeOptions(options) {
+  const decodeIds = (/** @type {any[]} */ list) => list.map((descriptor) => ({ ...descriptor, id: fromBase64Url(descriptor.id) }));
   const { challenge, user, excludeCredentials = [], allowCredentials = [] } = options;
   return {
     ...options,
-    challenge: bytes(challenge),
-    ...(user && { user: { ...user, id: bytes(user.id) } }),
-    excludeCredentials: named(excludeCredentials),
-    allowCredentials: named(allowCredentials),
+    challenge: fromBase64Url(challenge),
+    ...(user && { user: { ...user, id: fromBase64Url(user.id) } }),
+    excludeCredentials: decodeIds(excludeCredentials),
+    allowCredentials: decodeIds(allowCredentials),
   };
 }
 
 /** @param {string} text Base64url. */
-function bytes(text) {
+function fromBase64Url(text) {
   return Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (letter) => letter.charCodeAt(0));
 }
 
 /** @param {ArrayBuffer} buffer */
-function text(buffer) {
+function toBase64Url(buffer) {
   const letters = [...new Uint8Array(buffer)].map((byte) => String.fromCharCode(byte)).join("");
   return btoa(letters).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }

@@ -1,20 +1,19 @@
-// Shows a decision as soon as it is sent, and lets nothing be pressed until the next page is there.
+// Shows a decision as soon as it's submitted, and disables the buttons until the next page loads.
 //
 //   <review-form>
-//     a form with buttons named "verdict", a [role=status], and for what goes there a <template data-verdict="approve">
+//     a form with buttons named "verdict", a [role=status], and a <template data-verdict="approve"> with the status text
 //     for each verdict
-//     [data-unsent]                     what is hidden while the decision is on its way
-//     a dialog in it, with a [role=status] of its own, asks for the reason of a rejection: the comment moves there while
-//     it's open
+//     [data-unsent]                     hidden while the decision is being submitted
+//     a dialog, with its own [role=status], asks for the reason for a rejection. The comment moves there while it's open
 //   </review-form>
 
-/** After so many milliseconds without a next page, the form can be sent again: the reader pressed Escape. */
-const LOST = 15_000;
+/** Re-enables the form if no page has loaded by then, for example because the user pressed Escape. */
+const SUBMIT_TIMEOUT_MS = 15_000;
 
 class ReviewForm extends HTMLElement {
-  #sent = false;
+  #isSubmitting = false;
   /** @type {number | undefined} */
-  #waiting;
+  #resetTimer;
 
   connectedCallback() {
     this.addEventListener("submit", this);
@@ -24,57 +23,57 @@ class ReviewForm extends HTMLElement {
 
   disconnectedCallback() {
     window.removeEventListener("pageshow", this);
-    clearTimeout(this.#waiting);
+    clearTimeout(this.#resetTimer);
   }
 
   /** @param {Event} event */
   handleEvent(event) {
     if (event instanceof SubmitEvent) this.#submit(event);
-    else if (event.type === "beforetoggle") this.#move(/** @type {ToggleEvent} */ (event).newState === "open");
-    // A browser that comes back to the page may have kept it as it was when it was left, Firefox at least the disabled buttons.
-    else this.#show(null);
+    else if (event.type === "beforetoggle") this.#moveComment(/** @type {ToggleEvent} */ (event).newState === "open");
+    // Back navigation can restore the submitting state. Firefox restores at least the disabled buttons.
+    else this.#render(null);
   }
 
   /**
-   * Moves what was typed to the field that comes into sight, below what is there.
-   * @param {boolean} opens
+   * Moves the typed text between the comment and reason fields, appending it to the one that becomes visible.
+   * @param {boolean} isDialogOpening
    */
-  #move(opens) {
+  #moveComment(isDialogOpening) {
     const [comment, reason] = ["comment", "reason"].map((name) => this.querySelector(`textarea[name=${name}]`));
     if (!(comment instanceof HTMLTextAreaElement && reason instanceof HTMLTextAreaElement)) return;
-    const [from, to] = opens ? [comment, reason] : [reason, comment];
+    const [from, to] = isDialogOpening ? [comment, reason] : [reason, comment];
     to.value = [to.value, from.value].filter((text) => text.trim() !== "").join("\n\n");
     from.value = "";
   }
 
   /** @param {SubmitEvent} event */
   #submit(event) {
-    // Enter presses a button that decides nothing.
+    // Enter activates a button that has no verdict.
     if (event.submitter?.getAttribute("name") !== "verdict") return;
-    if (this.#sent) return event.preventDefault();
-    this.#sent = true;
+    if (this.#isSubmitting) return event.preventDefault();
+    this.#isSubmitting = true;
     const verdict = event.submitter.getAttribute("value");
-    // The browser reads the form after this event, without what is disabled.
-    setTimeout(() => this.#show(verdict));
-    this.#waiting = setTimeout(() => this.#show(null), LOST);
+    // The browser collects the form data after this event and skips disabled controls, so disable them later.
+    setTimeout(() => this.#render(verdict));
+    this.#resetTimer = setTimeout(() => this.#render(null), SUBMIT_TIMEOUT_MS);
   }
 
   /**
-   * Shows the form while this verdict is on its way, or as it was.
+   * Renders the submitting state for a verdict, or the idle state for null.
    * @param {string | null} verdict
    */
-  #show(verdict) {
-    this.#sent = verdict !== null;
-    if (!this.#sent) clearTimeout(this.#waiting);
-    for (const button of this.querySelectorAll("button")) button.disabled = this.#sent;
+  #render(verdict) {
+    this.#isSubmitting = verdict !== null;
+    if (!this.#isSubmitting) clearTimeout(this.#resetTimer);
+    for (const button of this.querySelectorAll("button")) button.disabled = this.#isSubmitting;
     for (const part of /** @type {NodeListOf<HTMLElement>} */ (this.querySelectorAll("form > .notice, [data-unsent]"))) {
-      part.hidden = this.#sent;
+      part.hidden = this.#isSubmitting;
     }
     for (const status of this.querySelectorAll("[role=status]")) status.replaceChildren();
-    const says = this.querySelector(`template[data-verdict="${verdict}"]`);
-    // Where the reader looks.
+    const template = this.querySelector(`template[data-verdict="${verdict}"]`);
+    // Prefer the status element of the open dialog.
     const status = this.querySelector(":popover-open [role=status]") ?? this.querySelector("[role=status]");
-    if (says instanceof HTMLTemplateElement) status?.append(says.content.cloneNode(true));
+    if (template instanceof HTMLTemplateElement) status?.append(template.content.cloneNode(true));
   }
 }
 

@@ -1,37 +1,37 @@
-// Chooses rows of a list for one decision. Counts them, and locks those that can't be decided together with the first.
+// Selects rows for a bulk decision. Counts them, and disables rows that can't be decided together with the first one.
 //
 //   <row-selection list="the id of the list" most="50" other-action="Different action" other-payload="…">
 //     data-says-selected, data-says-select-alike: texts with {count}
 //     a form with a [role=status], a visible line, and the buttons "all alike" and "none"
 //   </row-selection>
-//   in each row: a check box [data-action] [data-digest], and a .row-unlike that says why it is locked
+//   in each row: a checkbox [data-action] [data-digest], and a .row-unlike that says why it's disabled
 //
-// live.js sends the list a `change` event after it has replaced rows. What was ticked is ticked again.
+// live.js fires `change` on the list after replacing rows. The selection is then restored.
 
 class RowSelection extends HTMLElement {
   /** @type {Set<string>} */
-  #ticked = new Set();
+  #selectedValues = new Set();
 
   connectedCallback() {
-    const [all, none] = this.querySelectorAll("button");
-    if (!all || !none) return;
-    none.hidden = false;
+    const [selectAll, clear] = this.querySelectorAll("button");
+    if (!selectAll || !clear) return;
+    clear.hidden = false;
     this.querySelector(".selection-bar > p")?.setAttribute("aria-hidden", "true");
-    // Either button can be gone once it is pressed, and would take the focus with it.
-    all.onclick = () => {
-      this.#tick(this.#alike());
-      if (all.hidden) none.focus();
+    // Either button can disappear once pressed, so move focus explicitly.
+    selectAll.onclick = () => {
+      this.#setChecked(this.#compatibleBoxes());
+      if (selectAll.hidden) clear.focus();
     };
-    none.onclick = ({ detail }) => {
-      const first = this.#chosen()[0];
-      this.#tick(this.#boxes(), false);
-      // Only a key, which has no `detail`, may scroll the list.
+    clear.onclick = ({ detail }) => {
+      const first = this.#selectedBoxes()[0];
+      this.#setChecked(this.#boxes(), false);
+      // Scroll only on keyboard activation, where `detail` is 0.
       first?.focus({ preventScroll: detail > 0 });
     };
     window.addEventListener("change", this);
-    // A browser that comes back to the page ticks by itself what was ticked.
+    // The browser restores checked boxes on back navigation.
     window.addEventListener("pageshow", this);
-    this.#count();
+    this.#render();
   }
 
   disconnectedCallback() {
@@ -42,8 +42,8 @@ class RowSelection extends HTMLElement {
   /** @param {Event} event */
   handleEvent({ type, target }) {
     const isBox = target instanceof HTMLInputElement && target.form === this.querySelector("form");
-    if (target === this.#list) this.#tick(this.#boxes().filter(({ value }) => this.#ticked.has(value)));
-    else if (isBox || type === "pageshow") this.#count();
+    if (target === this.#list) this.#setChecked(this.#boxes().filter(({ value }) => this.#selectedValues.has(value)));
+    else if (isBox || type === "pageshow") this.#render();
   }
 
   get #list() {
@@ -56,48 +56,48 @@ class RowSelection extends HTMLElement {
   }
 
   /** @param {HTMLInputElement[]} boxes */
-  #tick(boxes, checked = true) {
+  #setChecked(boxes, checked = true) {
     for (const box of boxes) box.checked = checked;
-    this.#count();
+    this.#render();
   }
 
-  #chosen() {
+  #selectedBoxes() {
     return this.#boxes().filter(({ checked }) => checked);
   }
 
-  /** What can be chosen as well, as far as there is room. */
-  #alike() {
-    const chosen = this.#chosen();
-    const more = this.#boxes().filter((box) => !box.checked && chosen[0] && !this.#difference(chosen[0], box));
-    return more.slice(0, Math.max(0, Number(this.getAttribute("most")) - chosen.length));
+  /** Returns the unchecked boxes that can join the selection, up to the limit. */
+  #compatibleBoxes() {
+    const selected = this.#selectedBoxes();
+    const more = this.#boxes().filter((box) => !box.checked && selected[0] && !this.#describeMismatch(selected[0], box));
+    return more.slice(0, Math.max(0, Number(this.getAttribute("most")) - selected.length));
   }
 
-  #count() {
-    const chosen = this.#chosen();
-    this.#ticked = new Set(chosen.map(({ value }) => value));
+  #render() {
+    const selected = this.#selectedBoxes();
+    this.#selectedValues = new Set(selected.map(({ value }) => value));
     for (const box of this.#boxes()) {
-      const differs = chosen[0] ? this.#difference(chosen[0], box) : "";
-      // What the browser ticked by itself can be unticked, however it differs.
-      box.disabled = differs !== "" && !box.checked;
+      const mismatch = selected[0] ? this.#describeMismatch(selected[0], box) : "";
+      // A box that the browser restored stays enabled even if it mismatches, so that it can be unchecked.
+      box.disabled = mismatch !== "" && !box.checked;
       const note = /** @type {HTMLElement | null} */ (box.closest(".row")?.querySelector(".row-unlike"));
-      if (note) note.hidden = differs === "";
-      write(note, differs);
+      if (note) note.hidden = mismatch === "";
+      setText(note, mismatch);
     }
     const { saysSelected = "", saysSelectAlike = "" } = this.dataset;
-    const says = saysSelected.replaceAll("{count}", String(chosen.length));
-    write(this.querySelector("[role=status]"), chosen.length > 0 ? says : "");
-    write(this.querySelector(".selection-bar > p"), says);
-    const alike = this.#alike().length;
-    const all = this.querySelector("button");
-    if (all) all.hidden = alike === 0;
-    write(all, saysSelectAlike.replaceAll("{count}", String(chosen.length + alike)));
+    const summary = saysSelected.replaceAll("{count}", String(selected.length));
+    setText(this.querySelector("[role=status]"), selected.length > 0 ? summary : "");
+    setText(this.querySelector(".selection-bar > p"), summary);
+    const compatibleCount = this.#compatibleBoxes().length;
+    const selectAll = this.querySelector("button");
+    if (selectAll) selectAll.hidden = compatibleCount === 0;
+    setText(selectAll, saysSelectAlike.replaceAll("{count}", String(selected.length + compatibleCount)));
   }
 
   /**
-   * How a request differs from the first one, in words; nothing if they can be decided together.
+   * Describes how a request differs from the first one. Returns "" if they can be decided together.
    * @param {HTMLInputElement} first @param {HTMLInputElement} box
    */
-  #difference(first, box) {
+  #describeMismatch(first, box) {
     if (first.dataset.action !== box.dataset.action) return this.getAttribute("other-action") ?? "";
     if (first.dataset.digest !== box.dataset.digest) return this.getAttribute("other-payload") ?? "";
     return "";
@@ -105,11 +105,11 @@ class RowSelection extends HTMLElement {
 }
 
 /**
- * Writes only what changes: a screen reader reads out what is written.
- * @param {Element | null} place @param {string} text
+ * Sets the text only if it changed, because screen readers announce every write.
+ * @param {Element | null} element @param {string} text
  */
-function write(place, text) {
-  if (place && place.textContent !== text) place.textContent = text;
+function setText(element, text) {
+  if (element && element.textContent !== text) element.textContent = text;
 }
 
 customElements.define("row-selection", RowSelection);

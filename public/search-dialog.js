@@ -1,12 +1,12 @@
-// Opens the search over any page: Ctrl+K, on a Mac ⌘K, or its link.
+// Opens the search dialog on Ctrl+K (⌘K on a Mac) or a click on its link.
 //
 //   <search-dialog>
 //     <a href="/search"> <kbd>Ctrl K</kbd> </a>
 //     <dialog> <filter-form> <input type="search"> </filter-form> links </dialog>
 //   </search-dialog>
 //
-// The arrow keys go through the links, and Enter opens one; in the field it opens the first. The search page itself has no
-// dialog: there the keys lead to its field.
+// The arrow keys move through the links and Enter opens one. In the field, Enter opens the first result. The search page has no
+// dialog, so the shortcut focuses its field instead.
 
 const IS_MAC = /Mac|iPhone|iPad/.test(navigator.userAgent);
 
@@ -25,13 +25,13 @@ class SearchDialog extends HTMLElement {
 
   /** @param {Event} event */
   handleEvent(event) {
-    if (event instanceof KeyboardEvent) this.#press(event);
-    else if (event instanceof MouseEvent) this.#click(event);
+    if (event instanceof KeyboardEvent) this.#onKeyDown(event);
+    else if (event instanceof MouseEvent) this.#onClick(event);
     else this.#openFirst();
   }
 
   /** @param {KeyboardEvent} event */
-  #press(event) {
+  #onKeyDown(event) {
     const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
     if (event.isComposing || altKey) return;
     if (key.toLowerCase() === "k" && !shiftKey && (IS_MAC ? metaKey && !ctrlKey : ctrlKey && !metaKey)) {
@@ -40,25 +40,25 @@ class SearchDialog extends HTMLElement {
     } else if (this.#dialog?.open && !ctrlKey && !metaKey) {
       if (key === "ArrowDown" || key === "ArrowUp") {
         event.preventDefault();
-        this.#step(key === "ArrowDown" ? 1 : -1);
+        this.#moveFocus(key === "ArrowDown" ? 1 : -1);
       } else if (key.length === 1 && key !== " " && document.activeElement !== this.#field) {
-        // Who types on wants to search on: the letter goes into the field.
+        // Typing while a link has focus continues the search.
         this.#field?.focus();
       }
     }
   }
 
   /** @param {MouseEvent} event */
-  #click(event) {
+  #onClick(event) {
     const { target, ctrlKey, metaKey, shiftKey } = event;
     const link = target instanceof Element ? target.closest("a") : null;
-    // A new tab or window has the search as a page.
+    // A modified click opens the search page in a new tab or window.
     if (ctrlKey || metaKey || shiftKey) return;
     if (link?.parentElement === this && this.#dialog) {
       event.preventDefault();
       this.#open();
     } else if (link || target === this.#dialog) {
-      // A browser that comes back to the page shows it without the dialog.
+      // Close the dialog, so that it isn't open after back navigation.
       this.#dialog?.close();
     }
   }
@@ -71,7 +71,7 @@ class SearchDialog extends HTMLElement {
     this.#filter?.apply();
   }
 
-  /** Opens the first thing that is found for what is typed now, or else the search page, which says why there is nothing. */
+  /** Opens the first result for the current text. Without results, opens the search page, which explains why. */
   async #openFirst() {
     await this.#filter?.applied;
     if (!this.#dialog?.open || this.#field?.value.trim() === "") return;
@@ -80,11 +80,11 @@ class SearchDialog extends HTMLElement {
     else this.querySelector("form")?.submit();
   }
 
-  /** Moves the focus through the field and the links, and stays at the ends. @param {1 | -1} by */
-  #step(by) {
+  /** Moves focus through the field and the links, stopping at either end. @param {1 | -1} offset */
+  #moveFocus(offset) {
     const stops = [this.#field, ...this.#links];
-    const place = stops.findIndex((stop) => stop === document.activeElement);
-    stops[Math.min(Math.max(place + by, 0), stops.length - 1)]?.focus();
+    const index = stops.findIndex((stop) => stop === document.activeElement);
+    stops[Math.min(Math.max(index + offset, 0), stops.length - 1)]?.focus();
   }
 
   get #dialog() {
@@ -92,8 +92,8 @@ class SearchDialog extends HTMLElement {
   }
 
   get #field() {
-    const within = this.#dialog ?? document.querySelector("main");
-    return /** @type {HTMLInputElement | null | undefined} */ (within?.querySelector("input[type=search]"));
+    const container = this.#dialog ?? document.querySelector("main");
+    return /** @type {HTMLInputElement | null | undefined} */ (container?.querySelector("input[type=search]"));
   }
 
   get #filter() {

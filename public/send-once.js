@@ -1,28 +1,28 @@
-// Sends a form once, however often its button is pressed, until the next page is there.
+// Prevents double submits: ignores further submits of a form until the next page loads.
 
-/** After so many milliseconds without a next page, the form can be sent again: the reader pressed Escape. */
-const LOST = 15_000;
+/** Re-enables the form if no page has loaded by then, for example because the user pressed Escape. */
+const SUBMIT_TIMEOUT_MS = 15_000;
 
-/** The forms that are on their way, each with the button that sent it. @type {Map<HTMLFormElement, HTMLElement | null>} */
-const sent = new Map();
+/** The submitter of each pending form. @type {Map<HTMLFormElement, HTMLElement | null>} */
+const pendingForms = new Map();
 
 document.addEventListener("submit", (event) => {
   const { target: form, submitter } = event;
   if (event.defaultPrevented || !(form instanceof HTMLFormElement)) return;
-  // A search can be sent again, and some buttons send nothing.
+  // Only guard POST: a search can be repeated, and some buttons submit nothing.
   if ((submitter?.getAttribute("formmethod") ?? form.method) !== "post") return;
-  if (sent.has(form)) return event.preventDefault();
-  sent.set(form, submitter);
-  // Disabled, it would lose the focus, and the form its value.
+  if (pendingForms.has(form)) return event.preventDefault();
+  pendingForms.set(form, submitter);
+  // A `disabled` button would lose focus, and its value wouldn't be submitted.
   submitter?.setAttribute("aria-disabled", "true");
-  setTimeout(() => release(form), LOST);
+  setTimeout(() => release(form), SUBMIT_TIMEOUT_MS);
 });
 
 /** @param {HTMLFormElement} form */
 function release(form) {
-  sent.get(form)?.removeAttribute("aria-disabled");
-  sent.delete(form);
+  pendingForms.get(form)?.removeAttribute("aria-disabled");
+  pendingForms.delete(form);
 }
 
-// A browser that comes back to the page may have kept it as it was when it was left.
-window.addEventListener("pageshow", () => [...sent.keys()].forEach(release));
+// Back navigation can restore the page with its forms still pending.
+window.addEventListener("pageshow", () => [...pendingForms.keys()].forEach(release));

@@ -1,20 +1,20 @@
-// Has the server draw the policy editor's preview until the island does. The wasm can be slow to arrive, or missing.
+// Renders the policy editor's preview on the server until the wasm island takes over. The wasm can be slow or missing.
 //
 //   <server-preview form="the id of the form" action="/forms/…">
-//     <leptos-island>        [data-drawn] in it says that it takes over. Only hidden here: hydration needs it unchanged
-//     <template>             a line for when no answer comes
-//     <div hidden>           where the server's preview goes
+//     <leptos-island>        takes over once it contains [data-drawn]. Hidden but never changed, because of hydration
+//     <template>             the message for a failed request
+//     <div hidden>           the container for the server's preview
 //   </server-preview>
 //
 // In a preview:
-//   .week                    missing if the form can't be read
-//   .preview-remarks         what is wrong with the form, then a <p> if the preview is outdated
+//   .week                    missing if the form can't be parsed
+//   .preview-remarks         the form's errors, then a <p> if the preview is outdated
 
 const EVENTS = ["input", "change", "submit", "pageshow"];
-/** How many milliseconds to wait for the next key. Longer than the island's pause, so an island that is ready comes first. */
-const PAUSE = 200;
-/** How many milliseconds to wait for an answer. No other request starts meanwhile. */
-const TIMEOUT = 15_000;
+/** Longer than the island's debounce delay, so that a ready island renders first. */
+const DEBOUNCE_MS = 200;
+/** No other request starts while one is in flight. */
+const REQUEST_TIMEOUT_MS = 15_000;
 
 class ServerPreview extends HTMLElement {
   /** The fields that were sent last. @type {URLSearchParams | undefined} */
@@ -23,21 +23,21 @@ class ServerPreview extends HTMLElement {
   #timer;
   /** Whether a request is in flight. */
   #busy = false;
-  /** Whether a pause ended during that request, so the form needs another look after it. */
-  #askAgain = false;
-  /** The line that says that the preview is out of date. @type {Element | undefined} */
+  /** Whether the form changed during that request, so another one must follow. */
+  #isRefreshPending = false;
+  /** The message that the preview is out of date. @type {Element | undefined} */
   #failure;
   #observer = new MutationObserver(() => this.#handOver());
 
   connectedCallback() {
     if (this.querySelector("[data-drawn]")) return;
-    // The page came with a preview of the form's defaults. Someone can have typed since.
+    // The initial preview is for the form's defaults, but the user may have typed since.
     const defaults = /** @type {HTMLFormElement} */ (this.#form.cloneNode(true));
     defaults.reset();
     this.#sent = fields(defaults);
     for (const type of EVENTS) window.addEventListener(type, this);
     this.#observer.observe(this.#island, { subtree: true, attributeFilter: ["data-drawn"] });
-    this.#ask();
+    this.#refresh();
   }
 
   disconnectedCallback() {
@@ -49,79 +49,79 @@ class ServerPreview extends HTMLElement {
 
   /** @param {Event} event */
   handleEvent({ type, target }) {
-    // A browser that comes back to the page fills in the form by itself.
+    // The browser restores the form's values on back navigation.
     if (type !== "pageshow" && !(target instanceof Node && this.#form.contains(target))) return;
     clearTimeout(this.#timer);
-    this.#askAgain = false;
-    // The next page answers. For someone who is logged out, an answer now would end the session that keeps their text.
-    if (type !== "submit") this.#timer = setTimeout(() => this.#ask(), PAUSE);
+    this.#isRefreshPending = false;
+    // The next page shows the result. For a logged-out user, a request now would end the session that holds their unsent text.
+    if (type !== "submit") this.#timer = setTimeout(() => this.#refresh(), DEBOUNCE_MS);
   }
 
-  async #ask() {
-    this.#askAgain = this.#busy;
+  async #refresh() {
+    this.#isRefreshPending = this.#busy;
     if (this.#busy) return;
     const sent = fields(this.#form);
     if (String(sent) === this.#sent?.toString()) return;
     this.#sent = sent;
-    // Before the answer: screen readers announce only changes to regions that are there already.
-    if (this.#place.hidden) this.#copyIsland();
+    // Copy before the response arrives: screen readers only announce changes to regions that already exist.
+    if (this.#output.hidden) this.#copyIsland();
     this.#busy = true;
     const html = await post(this.getAttribute("action") ?? "", sent);
     this.#busy = false;
     // The island has taken over.
     if (sent !== this.#sent) return;
-    if (html === undefined) this.#fail();
-    else this.#keepFocus(this.#place, () => this.#show(html));
-    if (this.#askAgain) this.#ask();
+    if (html === undefined) this.#showFailure();
+    else this.#keepFocus(this.#output, () => this.#render(html));
+    if (this.#isRefreshPending) this.#refresh();
   }
 
-  /** Without an answer the preview and its button stay, and the next event asks again. */
-  #fail() {
+  /** Shows the failure message and keeps the last preview. The next event retries. */
+  #showFailure() {
     this.#sent = undefined;
     if (this.#failure?.isConnected) return;
     const line = this.querySelector("template")?.content.firstElementChild;
     if (!line) return;
     this.#failure = document.importNode(line, true);
-    this.#place.querySelector(".preview-remarks")?.prepend(this.#failure);
+    this.#output.querySelector(".preview-remarks")?.prepend(this.#failure);
   }
 
   #copyIsland() {
-    this.#keepFocus(this.#place, () => {
-      this.#place.replaceChildren(...[...this.#island.querySelectorAll(".card")].map((card) => card.cloneNode(true)));
-      [this.#island.hidden, this.#place.hidden] = [true, false];
+    this.#keepFocus(this.#output, () => {
+      this.#output.replaceChildren(...[...this.#island.querySelectorAll(".card")].map((card) => card.cloneNode(true)));
+      [this.#island.hidden, this.#output.hidden] = [true, false];
     });
   }
 
   /** @param {string} html */
-  #show(html) {
+  #render(html) {
     this.#failure?.remove();
-    const [old, next] = [this.#place, /** @type {HTMLElement} */ (this.#place.cloneNode())];
+    const [old, next] = [this.#output, /** @type {HTMLElement} */ (this.#output.cloneNode())];
     next.innerHTML = html;
-    if (next.querySelector(".week")) return update(old, next);
+    if (next.querySelector(".week")) return patchNode(old, next);
     // A half-typed form keeps the last preview. If there is none, nothing is outdated.
     if (!old.querySelector(".week")) next.querySelector(".preview-remarks > p")?.remove();
     const [oldRemarks, nextRemarks] = [old, next].map((preview) => preview.querySelector(".preview-remarks"));
-    if (oldRemarks && nextRemarks) update(oldRemarks, nextRemarks);
+    if (oldRemarks && nextRemarks) patchNode(oldRemarks, nextRemarks);
   }
 
   #handOver() {
     this.disconnectedCallback();
     this.#keepFocus(this.#island, () => {
-      [this.#island.hidden, this.#place.hidden] = [false, true];
-      this.#place.replaceChildren();
+      [this.#island.hidden, this.#output.hidden] = [false, true];
+      this.#output.replaceChildren();
     });
   }
 
   /**
-   * Makes a change. If that replaces the link or button with the focus, the same one in `shown` gets it.
-   * @param {HTMLElement} shown
+   * Runs `change`. If that replaces the focused link or button, focuses its equivalent in `container`.
+   * @param {HTMLElement} container
    * @param {() => void} change
    */
-  #keepFocus(shown, change) {
+  #keepFocus(container, change) {
     const focused = this.contains(document.activeElement) ? document.activeElement : null;
     change();
-    if (!focused || shown.contains(focused)) return;
-    const same = [...shown.querySelectorAll(focused.localName)].find((one) => one.textContent === focused.textContent);
+    if (!focused || container.contains(focused)) return;
+    const same = [...container.querySelectorAll(focused.localName)].find((element) => element.textContent === focused.textContent);
     if (same instanceof HTMLElement) same.focus({ preventScroll: true });
   }
 
@@ -133,7 +133,7 @@ class ServerPreview extends HTMLElement {
     return /** @type {HTMLElement} */ (this.firstElementChild);
   }
 
-  get #place() {
+  get #output() {
     return /** @type {HTMLElement} */ (this.lastElementChild);
   }
 }
@@ -148,20 +148,20 @@ function fields(form) {
  * @param {ChildNode} old
  * @param {ChildNode} next
  */
-function update(old, next) {
+function patchNode(old, next) {
   if (old.isEqualNode(next)) return;
   const children = [...next.childNodes];
   if (!old.cloneNode().isEqualNode(next.cloneNode())) old.replaceWith(next);
   else if (old.childNodes.length !== children.length) /** @type {Element} */ (old).replaceChildren(...children);
-  else [...old.childNodes].forEach((child, index) => update(child, children[index]));
+  else [...old.childNodes].forEach((child, index) => patchNode(child, children[index]));
 }
 
 /** @param {string} action @param {URLSearchParams} body @returns {Promise<string | undefined>} */
 async function post(action, body) {
   try {
-    const signal = AbortSignal.timeout(TIMEOUT);
-    const answer = await fetch(action, { method: "POST", body, headers: { accept: "application/json" }, signal });
-    return answer.ok ? await answer.json() : undefined;
+    const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+    const response = await fetch(action, { method: "POST", body, headers: { accept: "application/json" }, signal });
+    return response.ok ? await response.json() : undefined;
   } catch {
     return undefined;
   }

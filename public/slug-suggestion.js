@@ -9,11 +9,11 @@ class SlugSuggestion extends HTMLElement {
     let suggested = "";
     const suggest = () => {
       if (slug.value !== suggested) return;
-      suggested = slugOf(name.value);
+      suggested = slugify(name.value);
       slug.value = suggested;
     };
     name.addEventListener("input", suggest);
-    // The name may have been typed before this script came.
+    // The name may have been typed before this script loaded.
     suggest();
   }
 
@@ -24,10 +24,10 @@ class SlugSuggestion extends HTMLElement {
 }
 
 /**
- * What the server takes as a slug: "Café & Bar" becomes "cafe-bar".
+ * Converts a name to a slug that the server accepts: "Café & Bar" becomes "cafe-bar".
  * @param {string} name
  */
-function slugOf(name) {
+function slugify(name) {
   const letters = name.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   const slug = letters.replace(/[^a-z0-9._]+/g, "-").replace(/^[-._]+/, "");
   return slug.slice(0, 63).replace(/-+$/, "");

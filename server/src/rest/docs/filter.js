@@ -1,52 +1,52 @@
-// Narrows the page to the operations in which, or in the name of whose group, every word that is typed is found. Without
-// this script all are listed.
+// Filters the API reference to the operations whose text or group name contains every typed word. Without this script, all
+// operations are listed.
 
 const box = document.getElementById("filter");
 const field = box.querySelector("input");
-const said = box.querySelector("[role=status]");
-const operations = [...document.querySelectorAll(".operation")].map((shown) => {
-  const parts = [shown.parentElement.querySelector("h2"), ...shown.querySelectorAll(":scope > h3, :scope > p")];
-  return { shown, text: parts.map((part) => part.textContent).join(" ").toLowerCase() };
+const status = box.querySelector("[role=status]");
+const operations = [...document.querySelectorAll(".operation")].map((element) => {
+  const parts = [element.parentElement.querySelector("h2"), ...element.querySelectorAll(":scope > h3, :scope > p")];
+  return { element, text: parts.map((part) => part.textContent).join(" ").toLowerCase() };
 });
-/** The sections with their lines in the contents. */
+/** Returns the matching sections, each with its entry in the table of contents. */
 const sections = (selector) =>
-  [...document.querySelectorAll(selector)].map((shown) => ({
-    shown,
-    link: document.querySelector(`nav a[href="#${shown.id}"]`).parentElement,
+  [...document.querySelectorAll(selector)].map((element) => ({
+    element,
+    link: document.querySelector(`nav a[href="#${element.id}"]`).parentElement,
   }));
 const groups = sections(".group");
-/** What operations lead to. */
-const shared = sections("#problems, #schemas");
+/** The sections that operations link to. */
+const referenceSections = sections("#problems, #schemas");
 
-function narrow() {
+function applyFilter() {
   const words = field.value.toLowerCase().split(/\s+/).filter(Boolean);
-  for (const { shown, text } of operations) shown.hidden = !words.every((word) => text.includes(word));
-  for (const { shown, link } of groups) {
-    shown.hidden = shown.querySelector(".operation:not([hidden])") === null;
-    link.hidden = shown.hidden;
+  for (const { element, text } of operations) element.hidden = !words.every((word) => text.includes(word));
+  for (const { element, link } of groups) {
+    element.hidden = element.querySelector(".operation:not([hidden])") === null;
+    link.hidden = element.hidden;
   }
-  const left = operations.filter(({ shown }) => !shown.hidden).length;
-  for (const { shown, link } of shared) shown.hidden = link.hidden = left === 0;
-  said.textContent = words.length > 0 ? `${left} of ${operations.length} operations` : `${operations.length} operations`;
-  // The address says it, so that what is found can be shared.
-  const address = new URL(location.href);
-  if (words.length > 0) address.searchParams.set("q", field.value);
-  else address.searchParams.delete("q");
-  history.replaceState(null, "", address);
+  const visibleCount = operations.filter(({ element }) => !element.hidden).length;
+  for (const { element, link } of referenceSections) element.hidden = link.hidden = visibleCount === 0;
+  status.textContent = words.length > 0 ? `${visibleCount} of ${operations.length} operations` : `${operations.length} operations`;
+  // Keep the query in the URL, so that the results can be shared.
+  const url = new URL(location.href);
+  if (words.length > 0) url.searchParams.set("q", field.value);
+  else url.searchParams.delete("q");
+  history.replaceState(null, "", url);
 }
 
-/** What a link leads to is shown, whatever is typed. */
-function reach() {
+/** Clears the filter if it hides the target of the URL's fragment. */
+function revealHashTarget() {
   const target = document.getElementById(location.hash.slice(1));
   if (!target?.closest("[hidden]")) return;
   field.value = "";
-  narrow();
+  applyFilter();
   target.scrollIntoView();
 }
 
 box.hidden = false;
 field.value = new URLSearchParams(location.search).get("q") ?? "";
-narrow();
-reach();
-field.addEventListener("input", narrow);
-window.addEventListener("hashchange", reach);
+applyFilter();
+revealHashTarget();
+field.addEventListener("input", applyFilter);
+window.addEventListener("hashchange", revealHashTarget);

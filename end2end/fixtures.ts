@@ -1,58 +1,58 @@
-// What tests start from: a server, mostly of their own, and pages that may do nothing wrong.
+// Test fixtures: a server (usually one per test), and pages that fail the test on any script error or CSP violation.
 import { test as base, expect, type BrowserContext, type BrowserContextOptions, type Page } from "@playwright/test";
 import { expectAccessible } from "./support/axe";
 import { Rest } from "./support/rest";
-import { DEMO, FOUNDED, OWNER, OWNER_TOKEN, startServer, type Server, type Start } from "./support/server";
+import { DEMO, BOOTSTRAPPED, OWNER, OWNER_TOKEN, startServer, type Server, type ServerOptions } from "./support/server";
 
 export { expect };
 
-/** Somebody who is invited: whatever is not said is empty. */
-export interface Newcomer {
+/** A member to invite. By default, they have no teams and the org role `member`. */
+export interface Invitee {
   name: string;
   teams?: string[];
   orgRoles?: string[];
 }
 
 interface Fixtures {
-  /** How the server is started; change it with `test.use({ start: … })`. */
-  start: Start;
+  /** Override with `test.use({ serverOptions: … })`. */
+  serverOptions: ServerOptions;
   server: Server;
-  /** Whether this project runs scripts. */
+  /** Whether JavaScript is enabled in this Playwright project. */
   hydrated: boolean;
-  /** REST by the owner's token. */
+  /** A REST client with the owner's token. */
   rest: Rest;
   /** The owner's page, signed in. */
   owner: Page;
-  /** Invites somebody, lets them join, and gives their page: a browser context of their own, signed in. */
-  join: (who: Newcomer) => Promise<Page>;
-  /** Opens a page of somebody who is not signed in, watched like the first. */
-  another: (options?: BrowserContextOptions) => Promise<Page>;
-  /** Waits until every island and custom element on the page reacts; at once where there is no script. */
-  islands: (page: Page) => Promise<void>;
-  /** Opens an address, which has to answer well, and waits for its islands. */
+  /** Invites a member and accepts the invitation. Returns their signed-in page, in a new browser context. */
+  join: (invitee: Invitee) => Promise<Page>;
+  /** Opens a signed-out page in a new browser context, which is checked for problems like the default one. */
+  newPage: (options?: BrowserContextOptions) => Promise<Page>;
+  /** Waits until every island and custom element is interactive. Returns at once without JavaScript. */
+  waitForHydration: (page: Page) => Promise<void>;
+  /** Opens a path, expects status 200 and waits for hydration. */
   visit: (page: Page, path: string) => Promise<void>;
-  /** Accessibility, in light and in dark. axe itself is a script, so without JavaScript there is nothing to ask. */
+  /** Checks accessibility in the light and dark themes. Does nothing without JavaScript, which axe needs. */
   axe: (page: Page) => Promise<void>;
 }
 
-interface Shared {
+interface WorkerFixtures {
   /** The demo organization, shared by the tests of a worker that only read it. */
   demo: Server;
 }
 
-export const test = base.extend<Fixtures, Shared>({
+export const test = base.extend<Fixtures, WorkerFixtures>({
   demo: [
     async ({}, use) => {
-      // Webhooks may call this machine, where nobody listens.
+      // Allow webhooks to loopback addresses, where nothing listens.
       const server = await startServer({ ...DEMO, env: { ...DEMO.env, COUNTERSIGN_WEBHOOK_NETWORKS: "127.0.0.0/8" } });
       await use(server);
       await server.stop();
     },
     { scope: "worker" },
   ],
-  start: [FOUNDED, { option: true }],
-  server: async ({ start }, use, test) => {
-    const server = await startServer(start);
+  serverOptions: [BOOTSTRAPPED, { option: true }],
+  server: async ({ serverOptions }, use, test) => {
+    const server = await startServer(serverOptions);
     await use(server);
     await server.stop();
     if (test.status !== test.expectedStatus) console.log(server.output());
@@ -62,48 +62,48 @@ export const test = base.extend<Fixtures, Shared>({
   rest: async ({ server }, use) => use(new Rest(server.url, OWNER_TOKEN)),
 
   context: async ({ context, server }, use) => {
-    const problems = watch(context, server.url);
+    const problems = collectPageProblems(context, server.url);
     await use(context);
-    expect(problems, WATCHED).toEqual([]);
+    expect(problems, PAGE_PROBLEMS_MESSAGE).toEqual([]);
   },
   owner: async ({ page }, use) => {
     await signIn(page, OWNER);
     await use(page);
   },
-  another: async ({ browser, server }, use) => {
+  newPage: async ({ browser, server }, use) => {
     const contexts: BrowserContext[] = [];
     const problems: string[][] = [];
     await use(async (options) => {
       const context = await browser.newContext({ baseURL: server.url, ...options });
       contexts.push(context);
-      problems.push(watch(context, server.url));
+      problems.push(collectPageProblems(context, server.url));
       return context.newPage();
     });
     for (const context of contexts) await context.close();
-    expect(problems.flat(), WATCHED).toEqual([]);
+    expect(problems.flat(), PAGE_PROBLEMS_MESSAGE).toEqual([]);
   },
-  join: async ({ another, rest }, use) => {
+  join: async ({ newPage, rest }, use) => {
     await use(async ({ name, teams = [], orgRoles = ["member"] }) => {
       const email = `${name.toLowerCase()}@acme.example`;
       const invited = await rest.post("/invitations", { email, teams, orgRoles });
-      const page = await another();
+      const page = await newPage();
       const secret = invited.url.split("/").pop();
-      const answer = await page.request.post(`/api/v1/invitations/${secret}/acceptance`, { data: { name, password: OWNER.password } });
-      expect(answer.status(), await answer.text()).toBe(201);
+      const response = await page.request.post(`/api/v1/invitations/${secret}/acceptance`, { data: { name, password: OWNER.password } });
+      expect(response.status(), await response.text()).toBe(201);
       return page;
     });
   },
 
-  islands: async ({ hydrated }, use) => {
+  waitForHydration: async ({ hydrated }, use) => {
     await use(async (page) => {
-      if (hydrated) await expect(page.locator(ASLEEP)).toHaveCount(0);
+      if (hydrated) await expect(page.locator(NOT_HYDRATED)).toHaveCount(0);
     });
   },
-  visit: async ({ islands }, use) => {
+  visit: async ({ waitForHydration }, use) => {
     await use(async (page, path) => {
-      const answer = await page.goto(path);
-      expect(answer?.status(), path).toBe(200);
-      await islands(page);
+      const response = await page.goto(path);
+      expect(response?.status(), path).toBe(200);
+      await waitForHydration(page);
     });
   },
   axe: async ({ hydrated }, use) => {
@@ -113,21 +113,21 @@ export const test = base.extend<Fixtures, Shared>({
   },
 });
 
-/** Islands without their wasm, and custom elements without their script. */
-const ASLEEP = 'leptos-island:not(:has([data-hydrated="true"])), :not(:defined, leptos-island, leptos-children)';
-const WATCHED = "errors, policy violations and foreign requests of the test's pages";
+/** Matches islands that aren't hydrated yet and custom elements that aren't defined yet. */
+const NOT_HYDRATED = 'leptos-island:not(:has([data-hydrated="true"])), :not(:defined, leptos-island, leptos-children)';
+const PAGE_PROBLEMS_MESSAGE = "errors, policy violations and foreign requests of the test's pages";
 
-/** Signs a page's browser context in, without a page. */
+/** Signs the page's browser context in through the API, without navigating. */
 export async function signIn(page: Page, login: { email: string; password: string; code?: string }) {
-  const answer = await page.request.post("/api/v1/session", { data: login });
-  expect(answer.status(), await answer.text()).toBe(201);
+  const response = await page.request.post("/api/v1/session", { data: login });
+  expect(response.status(), await response.text()).toBe(201);
 }
 
 /**
- * What scripts send by themselves. The browser posts every other form, with script as without, so only journeys that send these
- * have to run without script, too.
+ * The forms that scripts submit. The browser submits all other forms natively, with or without JavaScript, so only tests that use
+ * these forms also need to run without it.
  */
-const SENT_BY_SCRIPTS = [
+const FORMS_SENT_BY_SCRIPTS = [
   "requests/foresee",
   "policies/studio",
   "policies/draw",
@@ -139,8 +139,8 @@ const SENT_BY_SCRIPTS = [
   "factors/passkey-to-use",
 ];
 
-/** Collects what no page may do: throw, break the content security policy, ask another host. */
-function watch(context: BrowserContext, origin: string): string[] {
+/** Collects uncaught errors, panics, CSP violations, cross-origin requests and unexpected form submits by scripts. */
+function collectPageProblems(context: BrowserContext, origin: string): string[] {
   const problems: string[] = [];
   context.on("weberror", (error) => problems.push(`page error: ${error.error().stack ?? error.error()}`));
   context.on("console", (message) => {
@@ -151,7 +151,7 @@ function watch(context: BrowserContext, origin: string): string[] {
     const url = request.url();
     if (!url.startsWith(`${origin}/`) && !/^(data|blob|about):/.test(url)) problems.push(`foreign request: ${url}`);
     const form = url.match(/\/forms\/([^?]+)/)?.[1];
-    if (form && !request.isNavigationRequest() && !SENT_BY_SCRIPTS.includes(form)) problems.push(`a script sent the form ${form}`);
+    if (form && !request.isNavigationRequest() && !FORMS_SENT_BY_SCRIPTS.includes(form)) problems.push(`a script sent the form ${form}`);
   });
   return problems;
 }

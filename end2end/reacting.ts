@@ -1,31 +1,31 @@
-// `script/bench reacting`: how soon pages react on a slow connection and a slow CPU. docs/performance.md has the method.
+// `script/bench reacting`: measures time to interactive on a slow connection and CPU. See docs/performance.md.
 import { chromium, type Browser, type Page } from "@playwright/test";
 import { DEMO, startServer } from "./support/server";
 
 const RUNS = 5;
-/** 1.6 Mbps down and 750 kbps up, in bytes a second. The latency is the least time from a request to its answer. */
+/** 1.6 Mbps down and 750 kbps up, in bytes per second. The latency is the minimum round-trip time in milliseconds. */
 const NETWORK = { offline: false, latency: 150, downloadThroughput: 200_000, uploadThroughput: 93_750 };
 const CPU_SLOWDOWN = 4;
-/** How long someone reads a page before they follow its link. */
+/** The time that the simulated user spends on a page before following its link. */
 const READING_MS = 3000;
 const ADMIN = { email: "marcus@northwind.example", password: "northwind-demo" };
-/** Islands without their wasm, and custom elements without their script, as in fixtures.ts. */
-const ASLEEP = 'leptos-island:not(:has([data-hydrated="true"])), :not(:defined, leptos-island, leptos-children)';
+/** Matches islands that aren't hydrated yet and custom elements that aren't defined yet, as in fixtures.ts. */
+const NOT_HYDRATED = 'leptos-island:not(:has([data-hydrated="true"])), :not(:defined, leptos-island, leptos-children)';
 
 /**
- * When the clock stops.
- * - `awake`: all islands and custom elements react.
- * - `listening`: the policy editor follows its form, with the server's help if the wasm isn't there yet.
+ * The condition that stops the clock.
+ * - `awake`: all islands and custom elements are interactive.
+ * - `listening`: the policy editor responds to input, through the server if the wasm hasn't loaded yet.
  * - `edited`: the preview shows an edit that was made as soon as the editor was listening.
  */
-type Until = "awake" | "listening" | "edited";
+type StopCondition = "awake" | "listening" | "edited";
 
 /** A page to measure: the page that links to it, and a selector for the link. */
 interface Target {
   name: string;
   from: string;
   link: string;
-  until: Until;
+  until: StopCondition;
 }
 
 const EDITOR = { from: "/approval-policies", link: 'a[href="/approval-policies/new"]' };
@@ -41,15 +41,15 @@ const TARGETS: Target[] = [
 
 declare global {
   interface Window {
-    /** Milliseconds from the start of the navigation until the page reacts. */
+    /** Milliseconds from the start of the navigation until the stop condition is met. */
     reacting: Promise<number>;
   }
 }
 
-/** Runs in each page before its own scripts. Waits for the first frame of the whole page in which `until` holds. */
-function startClock({ asleep, until }: { asleep: string; until: Until }) {
+/** Runs in each page before its own scripts. Stops the clock at the first frame after parsing in which `until` is met. */
+function startClock({ asleep, until }: { asleep: string; until: StopCondition }) {
   const showsEdit = (sentence: Element) => sentence.textContent.includes("7 approvals") && sentence.checkVisibility();
-  const holds = {
+  const isConditionMet = {
     awake: () => !document.querySelector(asleep),
     listening: () => document.querySelector("server-preview:defined") !== null,
     edited: () => [...document.querySelectorAll("#preview .sentence")].some(showsEdit),
@@ -63,7 +63,7 @@ function startClock({ asleep, until }: { asleep: string; until: Until }) {
   window.reacting = new Promise((resolve) => {
     // No polling: Leptos waits for an idle moment, and polling would delay that.
     const check = () => {
-      if (holds()) requestAnimationFrame(() => resolve(performance.now()));
+      if (isConditionMet()) requestAnimationFrame(() => resolve(performance.now()));
     };
     document.addEventListener("DOMContentLoaded", () => {
       // The scripts of custom elements have run by now.
@@ -75,20 +75,20 @@ function startClock({ asleep, until }: { asleep: string; until: Until }) {
   });
 }
 
-/** A page with an empty cache and no cookies, on the slow connection. `time` measures a navigation on the slow CPU. */
-async function newPage(browser: Browser, baseURL: string, until: Until) {
+/** Opens a page with an empty cache, no cookies and a throttled network. `time` measures a navigation with a throttled CPU. */
+async function newPage(browser: Browser, baseURL: string, until: StopCondition) {
   const page = await browser.newPage({ baseURL });
-  await page.addInitScript(startClock, { asleep: ASLEEP, until });
+  await page.addInitScript(startClock, { asleep: NOT_HYDRATED, until });
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Network.enable");
   await devtools.send("Network.emulateNetworkConditions", NETWORK);
   const time = async (address: string, navigate: () => Promise<unknown>) => {
-    // Not earlier: Chromium keeps a core busy to slow the page down.
+    // Throttle as late as possible, because Chromium keeps a core busy to do it.
     await devtools.send("Emulation.setCPUThrottlingRate", { rate: CPU_SLOWDOWN });
     await navigate();
     await page.waitForURL(address, { waitUntil: "domcontentloaded" });
-    const late = page.waitForTimeout(30_000).then(() => Promise.reject(new Error(`${address} doesn't react`)));
-    return Promise.race([page.evaluate(() => window.reacting), late]);
+    const timeout = page.waitForTimeout(30_000).then(() => Promise.reject(new Error(`${address} doesn't react`)));
+    return Promise.race([page.evaluate(() => window.reacting), timeout]);
   };
   return { page, time };
 }
@@ -101,7 +101,7 @@ async function logIn(page: Page) {
   await page.waitForURL(({ pathname }) => pathname !== "/login");
 }
 
-/** One run for both columns, each in a browser profile of its own. */
+/** Measures a target once by link and once with an empty cache, each in a new browser context. */
 async function measure(browser: Browser, url: string, target: Target) {
   const user = await newPage(browser, url, target.until);
   await logIn(user.page);
@@ -131,8 +131,8 @@ function printRow(name: string, emptyCache: string, byLink: string) {
 
 async function run(browser: Browser, url: string) {
   const results = TARGETS.map((target) => ({ target, runs: [] as { emptyCache: number; byLink: number }[] }));
-  // Pages take turns, so a busy moment of the machine doesn't hit all runs of one.
-  for (let turn = 0; turn < RUNS; turn++) {
+  // Interleave the targets, so that a load spike doesn't affect all runs of one target.
+  for (let round = 0; round < RUNS; round++) {
     for (const { target, runs } of results) runs.push(await measure(browser, url, target));
   }
   console.log(`

@@ -1,29 +1,28 @@
-// Second factors: an app that shows codes, and passkeys of the browser.
+// Second factors for tests: a TOTP generator and virtual passkeys.
 import type { Page } from "@playwright/test";
 import { createHmac } from "node:crypto";
 
-const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+const BASE32_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-/** For how long an app shows the same code, in milliseconds. */
-const STEP = 30_000;
+const TOTP_STEP_MS = 30_000;
 
-/** An authenticator app that was given a key. */
+/** Generates TOTP codes from a Base32 key. */
 export class AuthenticatorApp {
-  /** The step of time of the last code. */
-  private last = 0;
+  /** The time step of the last code. */
+  private lastStep = 0;
   private readonly key: Buffer;
 
   constructor(key: string) {
-    const bits = [...key.replaceAll(" ", "")].map((letter) => LETTERS.indexOf(letter).toString(2).padStart(5, "0")).join("");
+    const bits = [...key.replaceAll(" ", "")].map((letter) => BASE32_ALPHABET.indexOf(letter).toString(2).padStart(5, "0")).join("");
     this.key = Buffer.from(bits.match(/.{8}/g)!.map((byte) => parseInt(byte, 2)));
   }
 
-  /** A code that wasn't used yet: each works once, and the next one is taken half a minute early. */
+  /** Returns an unused code. Each code works once, and the server accepts the next step's code early. Waits if both are used. */
   async code(): Promise<string> {
-    const now = () => Math.floor(Date.now() / STEP);
-    const step = Math.max(now(), this.last + 1);
+    const now = () => Math.floor(Date.now() / TOTP_STEP_MS);
+    const step = Math.max(now(), this.lastStep + 1);
     while (step > now() + 1) await new Promise((resolve) => setTimeout(resolve, 500));
-    this.last = step;
+    this.lastStep = step;
     const counter = Buffer.alloc(8);
     counter.writeBigUInt64BE(BigInt(step));
     const hash = createHmac("sha1", this.key).update(counter).digest();
@@ -32,11 +31,11 @@ export class AuthenticatorApp {
   }
 }
 
-/** Gives a page a passkey provider that agrees to everything, as a fingerprint would. Or a security key without a PIN. */
-export async function providePasskeys(page: Page, { verifies = true } = {}) {
-  const browser = await page.context().newCDPSession(page);
-  await browser.send("WebAuthn.enable");
-  await browser.send("WebAuthn.addVirtualAuthenticator", {
+/** Adds an authenticator that approves every prompt and verifies the user. With `verifies: false`, it's a key without a PIN. */
+export async function addVirtualAuthenticator(page: Page, { verifies = true } = {}) {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("WebAuthn.enable");
+  await devtools.send("WebAuthn.addVirtualAuthenticator", {
     options: {
       protocol: "ctap2",
       transport: verifies ? "internal" : "usb",
@@ -48,8 +47,8 @@ export async function providePasskeys(page: Page, { verifies = true } = {}) {
   });
 }
 
-/** Makes new passkeys come as plain objects without methods, as they do from some password managers. */
-export async function answerAsPasswordManager(page: Page) {
+/** Makes `credentials.create` return plain objects without methods, as some password managers do. */
+export async function emulatePasswordManager(page: Page) {
   await page.addInitScript(() => {
     const create = navigator.credentials.create.bind(navigator.credentials);
     navigator.credentials.create = async (options) => {

@@ -1,26 +1,24 @@
-// The policy editor: its sentence, and the conditions that are folded until they are used.
+// Helpers for the policy editor: its sentence and its collapsed conditions.
 import type { Page } from "@playwright/test";
-import { choices } from "./parts";
+import { choices } from "./locators";
 
-/** The parts behind "Add a condition". */
-type Part = "Who can approve" | "Environments, labels, days and hours" | "Reminders";
+/** The sections under "Add a condition". */
+type Section = "Who can approve" | "Environments, labels, days and hours" | "Reminders";
 
-/** Opens parts of the form, unless they are open. */
-export async function unfold(page: Page, ...parts: Part[]) {
-  for (const part of parts) {
-    const fold = page.locator("details").filter({ has: page.locator("summary", { hasText: part }) });
-    if ((await fold.getAttribute("open")) === null) await fold.locator("summary").click();
+/** Expands the given sections, if they're collapsed. */
+export async function expandSections(page: Page, ...sections: Section[]) {
+  for (const section of sections) {
+    const details = page.locator("details").filter({ has: page.locator("summary", { hasText: section }) });
+    if ((await details.getAttribute("open")) === null) await details.locator("summary").click();
   }
 }
 
-/** Where a new policy applies. */
-export const place = (page: Page) => page.getByRole("combobox", { name: "Where it applies" });
+export const bindingSelect = (page: Page) => page.getByRole("combobox", { name: "Where it applies" });
 
-/** What a policy protects. */
-export const protects = (page: Page) => page.getByRole("combobox", { name: "What it protects" });
+export const actionsSelect = (page: Page) => page.getByRole("combobox", { name: "What it protects" });
 
-/** Binds a new policy nowhere yet, and chooses the scope that it has instead. */
+/** Leaves a new policy unbound, and picks its scope. */
 export async function bindLater(page: Page, scope: RegExp) {
-  await place(page).selectOption("");
+  await bindingSelect(page).selectOption("");
   await choices(page, "Scope").getByRole("radio", { name: scope }).check();
 }

@@ -1,9 +1,9 @@
-// Pages that can't follow the server.
+// Simulates a lost connection to live updates.
 import type { BrowserContext, Route } from "@playwright/test";
 
-/** Lets pages that load from now on hear of nothing, as on a train; or of what `route` lets through. */
-export async function cutOff(context: BrowserContext, route = (route: Route) => route.abort()) {
-  // What a shared worker asks for is out of reach of routes, so that each page follows by itself.
+/** Blocks live updates for pages that load from now on. Pass `route` to block only some requests. */
+export async function blockLiveUpdates(context: BrowserContext, route = (route: Route) => route.abort()) {
+  // Playwright can't intercept a shared worker's requests, so make each page connect on its own.
   await context.addInitScript(() => delete (window as any).SharedWorker);
   await context.route("**/live?*", route);
 }

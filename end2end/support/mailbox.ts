@@ -1,9 +1,9 @@
-// A server that writes its emails into a folder, as a mail catcher does.
+// A fixture whose server writes emails to a folder, and helpers to read them.
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
 import { expect, test as base } from "../fixtures";
-import { FOUNDED } from "./server";
+import { BOOTSTRAPPED } from "./server";
 
 export const test = base.extend<{ mailbox: string }>({
   mailbox: async ({}, use) => {
@@ -11,25 +11,25 @@ export const test = base.extend<{ mailbox: string }>({
     await use(folder);
     await rm(folder, { recursive: true, force: true });
   },
-  start: async ({ mailbox }, use) => {
+  serverOptions: async ({ mailbox }, use) => {
     const env = { COUNTERSIGN_SMTP_URL: `file://${mailbox}`, COUNTERSIGN_MAIL_FROM: "Countersign <gate@acme.example>", COUNTERSIGN_WEBHOOK_NETWORKS: "127.0.0.0/8" };
-    await use({ ...FOUNDED, env: { ...FOUNDED.env, ...env } });
+    await use({ ...BOOTSTRAPPED, env: { ...BOOTSTRAPPED.env, ...env } });
   },
 });
 
-/** Every mail in a folder, the sender's encoding of long lines undone. */
-export async function mails(folder: string): Promise<string[]> {
+/** Reads all emails in a folder, removing quoted-printable soft line breaks. */
+export async function readMails(folder: string): Promise<string[]> {
   const names = (await readdir(folder)).filter((name) => name.endsWith(".eml"));
   const texts = await Promise.all(names.map((name) => readFile(path(folder, name), "utf8")));
   return texts.map((text) => text.replace(/=\r?\n/g, ""));
 }
 
-/** Waits for a mail to an address whose subject contains `about`. */
-export async function mail(folder: string, to: string, about: string): Promise<string> {
-  const found = async () => (await mails(folder)).find((text) => new RegExp(`^To: .*${to}`, "m").test(text) && new RegExp(`^Subject: .*${about}`, "m").test(text));
-  await expect.poll(found, { timeout: 90_000 }).toBeTruthy();
-  return (await found())!;
+/** Waits for an email to `to` whose subject contains `subject`. */
+export async function waitForMail(folder: string, to: string, subject: string): Promise<string> {
+  const findMail = async () => (await readMails(folder)).find((text) => new RegExp(`^To: .*${to}`, "m").test(text) && new RegExp(`^Subject: .*${subject}`, "m").test(text));
+  await expect.poll(findMail, { timeout: 90_000 }).toBeTruthy();
+  return (await findMail())!;
 }
 
-/** The path of the first link in a mail that leads below `start`. */
-export const linkIn = (text: string, start: string) => text.match(new RegExp(`http:[^\\s"]*(${start}[^\\s"]*)`))?.[1] ?? "";
+/** Returns the path of the first link in an email that contains `pathPrefix`. */
+export const findLinkPath = (text: string, pathPrefix: string) => text.match(new RegExp(`http:[^\\s"]*(${pathPrefix}[^\\s"]*)`))?.[1] ?? "";

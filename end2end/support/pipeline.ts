@@ -1,4 +1,4 @@
-// A pipeline: a shell script in a folder of its own, with the command `countersign` and a token.
+// Simulates a CI pipeline: shell scripts in a temporary folder, with the `countersign` CLI and a token.
 import { expect } from "@playwright/test";
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -6,19 +6,17 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import type { Server } from "./server";
 
-/** What a script left behind. */
-export interface Ended {
+export interface ScriptResult {
   status: number | null;
-  /** What it said, both streams, in order. */
-  says: string;
+  /** Stdout and stderr, interleaved. */
+  output: string;
 }
 
-/** A script that runs. */
-export interface Running {
-  /** What it has said so far. */
-  says: () => string;
+export interface RunningScript {
+  /** Returns the output so far. */
+  output: () => string;
   signal: (signal: NodeJS.Signals) => void;
-  ended: Promise<Ended>;
+  ended: Promise<ScriptResult>;
 }
 
 export class Pipeline {
@@ -27,8 +25,8 @@ export class Pipeline {
     private readonly env: NodeJS.ProcessEnv,
   ) {}
 
-  /** A folder with `release.yaml`, and `deploy.sh` that notes each of its runs. */
-  static async at(server: Server, token: string): Promise<Pipeline> {
+  /** Creates a folder with `release.yaml` and a `deploy.sh` that logs each of its runs. */
+  static async create(server: Server, token: string): Promise<Pipeline> {
     const command = process.env.COUNTERSIGN_COMMAND;
     if (!command) throw new Error("COUNTERSIGN_COMMAND is not set; run the tests through script/test e2e");
     const folder = await mkdtemp(join(tmpdir(), "countersign-pipeline-"));
@@ -38,23 +36,23 @@ export class Pipeline {
     return new Pipeline(folder, { ...process.env, PATH: path, HOME: folder, COUNTERSIGN_URL: server.url, COUNTERSIGN_TOKEN: token });
   }
 
-  /** Starts a script of the shell. */
-  start(script: string, env: Record<string, string> = {}): Running {
+  /** Starts a Bash script. */
+  start(script: string, env: Record<string, string> = {}): RunningScript {
     const child = spawn("bash", ["-c", script], { cwd: this.folder, env: { ...this.env, ...env }, stdio: ["ignore", "pipe", "pipe"] });
-    let says = "";
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (says += text));
-    const ended = new Promise<Ended>((resolve) => child.once("close", (status) => resolve({ status, says })));
-    return { says: () => says, signal: (signal) => child.kill(signal), ended };
+    let output = "";
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (output += text));
+    const ended = new Promise<ScriptResult>((resolve) => child.once("close", (status) => resolve({ status, output })));
+    return { output: () => output, signal: (signal) => child.kill(signal), ended };
   }
 
-  /** `countersign run` for a deployment of release.yaml to production. */
-  run(more = "", command = "./deploy.sh"): Running {
-    const ask = "--action release.deploy --project api --environment production --reason 'Fix checkout' --payload release.yaml";
-    return this.start(`exec countersign run ${ask} ${more} -- ${command}`);
+  /** Starts `countersign run` to deploy release.yaml to production. */
+  run(extraFlags = "", command = "./deploy.sh"): RunningScript {
+    const flags = "--action release.deploy --project api --environment production --reason 'Fix checkout' --payload release.yaml";
+    return this.start(`exec countersign run ${flags} ${extraFlags} -- ${command}`);
   }
 
-  /** What `deploy.sh` noted. */
-  async ran(): Promise<string> {
+  /** Returns the lines that `deploy.sh` has logged. */
+  async readRunLog(): Promise<string> {
     return readFile(join(this.folder, "ran"), "utf8").catch(() => "");
   }
 
@@ -63,16 +61,16 @@ export class Pipeline {
   }
 }
 
-/** The address of the request that a script opened, as it printed it. */
-export async function opened(running: Running): Promise<string> {
-  const address = /\/approvals\/[0-9a-f-]{36}/;
-  await expect.poll(running.says, { message: "the address of the request" }).toMatch(address);
-  return running.says().match(address)![0];
+/** Waits until a script prints its request's URL, and returns the path. */
+export async function waitForRequestPath(running: RunningScript): Promise<string> {
+  const pathPattern = /\/approvals\/[0-9a-f-]{36}/;
+  await expect.poll(running.output, { message: "the address of the request" }).toMatch(pathPattern);
+  return running.output().match(pathPattern)![0];
 }
 
-/** Waits for a script to end as it should. */
-export async function expectEnd(running: Running, status: number, says: string | RegExp) {
+/** Waits for a script to exit, and checks its status and output. */
+export async function expectExit(running: RunningScript, status: number, expectedOutput: string | RegExp) {
   const ended = await running.ended;
-  expect(ended.status, ended.says).toBe(status);
-  expect(ended.says).toMatch(says instanceof RegExp ? says : new RegExp(says.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")));
+  expect(ended.status, ended.output).toBe(status);
+  expect(ended.output).toMatch(expectedOutput instanceof RegExp ? expectedOutput : new RegExp(expectedOutput.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")));
 }

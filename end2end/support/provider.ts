@@ -1,4 +1,4 @@
-// A provider for single sign-on on this machine. Whoever logs in there is who they say, with any password.
+// A local OpenID Connect provider that accepts any account name with any password.
 import OpenIdProvider from "oidc-provider";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -6,15 +6,15 @@ import type { AddressInfo } from "node:net";
 const CLIENT = { client_id: "countersign", client_secret: "the-secret-of-countersign" };
 
 export class Provider {
-  /** The groups of each account: `ana` has the address ana@acme.example. */
+  /** The groups by account name. The account `ana` has the email address ana@acme.example. */
   readonly groups: Record<string, string[]> = {};
 
-  /** Claims that an account has in place of the usual ones, or besides them. */
+  /** Claims by account name, which replace or extend the defaults. */
   readonly overrides: Record<string, Record<string, unknown>> = {};
 
   private constructor(private readonly server: Server) {}
 
-  /** Listens. It answers once it knows the server whose people log in. */
+  /** Starts listening. Requests are answered only after `serve` is called. */
   static async open(): Promise<Provider> {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -25,7 +25,7 @@ export class Provider {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  /** How a server is told of it. */
+  /** The environment variables that configure a Countersign server to use this provider. */
   get env(): Record<string, string> {
     return {
       COUNTERSIGN_OIDC_ISSUER: this.issuer,
@@ -38,7 +38,7 @@ export class Provider {
     };
   }
 
-  /** Lets people come back to the server at this address. */
+  /** Starts answering requests, with the Countersign server at `url` as the client. */
   serve(url: string) {
     const provider = new OpenIdProvider(this.issuer, {
       clients: [{ ...CLIENT, redirect_uris: [`${url}/login/callback`], response_types: ["code"], grant_types: ["authorization_code"] }],

@@ -1,40 +1,38 @@
-// Who receives webhooks: answers as a test says, keeps what arrived, and verifies it as a receiver would.
+// A webhook receiver that records deliveries and responds as the test configures.
 import { expect } from "@playwright/test";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Webhook } from "standardwebhooks";
 
-/** What arrived. */
-export interface Arrival {
-  /** `webhook-id`: the same in every attempt at a delivery. */
+export interface ReceivedWebhook {
+  /** The `webhook-id` header, which is the same for every attempt of a delivery. */
   id: string;
   headers: Record<string, string>;
-  /** As it came. */
+  /** The raw body. */
   body: string;
-  /** The event in it. */
+  /** The parsed body. */
   event: any;
 }
 
-/** What is answered; nothing at all where it is undefined. */
-export interface Answer {
+export interface MockResponse {
   status: number;
   body?: string;
   headers?: Record<string, string>;
 }
 
 export class Receiver {
-  readonly arrived: Arrival[] = [];
-  /** What to answer to an arrival, the first being 1. */
-  answer: (number: number) => Promise<Answer | undefined> | Answer | undefined = () => ({ status: 200, body: "thank you" });
+  readonly received: ReceivedWebhook[] = [];
+  /** Returns the response to the nth request, counting from 1. With `undefined`, the request hangs. */
+  respond: (number: number) => Promise<MockResponse | undefined> | MockResponse | undefined = () => ({ status: 200, body: "thank you" });
   private server?: Server;
   private port = 0;
 
-  /** Starts to listen; the second time where it did the first time. */
+  /** Starts listening. Reopening uses the same port. */
   async open(): Promise<this> {
     this.server = createServer(async (request, response) => {
-      this.arrived.push(await read(request));
-      const answer = await this.answer(this.arrived.length);
-      if (answer) response.writeHead(answer.status, answer.headers).end(answer.body);
+      this.received.push(await readWebhook(request));
+      const mockResponse = await this.respond(this.received.length);
+      if (mockResponse) response.writeHead(mockResponse.status, mockResponse.headers).end(mockResponse.body);
     });
     await new Promise<void>((resolve) => this.server?.listen(this.port, "127.0.0.1", resolve));
     this.port = (this.server.address() as AddressInfo).port;
@@ -50,19 +48,19 @@ export class Receiver {
     return `http://127.0.0.1:${this.port}/hooks`;
   }
 
-  /** Waits for so many arrivals and gives the last. */
-  async wait(number: number): Promise<Arrival> {
-    await expect.poll(() => this.arrived.length, { timeout: 30_000 }).toBeGreaterThanOrEqual(number);
-    return this.arrived.at(-1)!;
+  /** Waits until `count` requests have arrived, and returns the latest. */
+  async waitForWebhook(count: number): Promise<ReceivedWebhook> {
+    await expect.poll(() => this.received.length, { timeout: 30_000 }).toBeGreaterThanOrEqual(count);
+    return this.received.at(-1)!;
   }
 }
 
-/** Verifies an arrival with the published library: gives the event, or throws. */
-export const verified = (secret: string, { body, headers }: Arrival): any => new Webhook(secret).verify(body, headers);
+/** Verifies the signature with the Standard Webhooks library. Returns the event, or throws. */
+export const verifyWebhook = (secret: string, { body, headers }: ReceivedWebhook): any => new Webhook(secret).verify(body, headers);
 
-async function read(request: IncomingMessage): Promise<Arrival> {
+async function readWebhook(request: IncomingMessage): Promise<ReceivedWebhook> {
   let body = "";
-  for await (const piece of request.setEncoding("utf8")) body += piece;
+  for await (const chunk of request.setEncoding("utf8")) body += chunk;
   const headers = request.headers as Record<string, string>;
   return { id: headers["webhook-id"] ?? "", headers, body, event: JSON.parse(body) };
 }

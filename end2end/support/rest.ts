@@ -1,21 +1,19 @@
-// REST as a pipeline uses it: with a token, and without a browser.
+// A REST client that authenticates with a token, as a pipeline does.
 import { expect } from "@playwright/test";
 
-/** An answer: its status, and its body as JSON. */
-export interface Answer {
+export interface RestResponse {
   status: number;
   body: any;
 }
 
-/** Calls of one token. */
 export class Rest {
   constructor(
     readonly url: string,
     readonly token: string,
   ) {}
 
-  /** Any call, whatever comes of it. */
-  async call(method: string, path: string, body?: unknown): Promise<Answer> {
+  /** Sends a request and returns the response, whatever its status. */
+  async call(method: string, path: string, body?: unknown): Promise<RestResponse> {
     const headers: Record<string, string> = { authorization: `Bearer ${this.token}` };
     if (body !== undefined) headers["content-type"] = "application/json";
     const response = await fetch(`${this.url}/api/v1${path}`, { method, headers, body: body === undefined ? undefined : JSON.stringify(body) });
@@ -23,15 +21,15 @@ export class Rest {
     return { status: response.status, body: text ? JSON.parse(text) : undefined };
   }
 
-  /** A call that has to go well; gives the body. */
-  async done(method: string, path: string, body?: unknown): Promise<any> {
-    const answer = await this.call(method, path, body);
-    expect(answer.status, `${method} ${path}: ${JSON.stringify(answer.body)}`).toBeLessThan(300);
-    return answer.body;
+  /** Sends a request, expects success and returns the body. */
+  async callOk(method: string, path: string, body?: unknown): Promise<any> {
+    const response = await this.call(method, path, body);
+    expect(response.status, `${method} ${path}: ${JSON.stringify(response.body)}`).toBeLessThan(300);
+    return response.body;
   }
 
-  get = (path: string) => this.done("GET", path);
-  post = (path: string, body: unknown) => this.done("POST", path, body);
-  patch = (path: string, body: unknown) => this.done("PATCH", path, body);
-  remove = (path: string) => this.done("DELETE", path);
+  get = (path: string) => this.callOk("GET", path);
+  post = (path: string, body: unknown) => this.callOk("POST", path, body);
+  patch = (path: string, body: unknown) => this.callOk("PATCH", path, body);
+  remove = (path: string) => this.callOk("DELETE", path);
 }

@@ -1,4 +1,4 @@
-// A server of a test's own: its own port, its own empty database, gone afterwards.
+// Starts a test server with its own port and a temporary database.
 import { execFile, spawn } from "node:child_process";
 import { copyFile, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -6,21 +6,21 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 
-/** How the server is started: its arguments (subcommand first) and further environment variables. */
-export interface Start {
+/** The server's arguments (subcommand first) and extra environment variables. */
+export interface ServerOptions {
   args: string[];
   env: Record<string, string>;
-  /** The host and the path of its public address, from the second start on. */
+  /** The host and path of the public URL. They take effect after a restart, once the port is known. */
   host?: string;
   path?: string;
 }
 
-/** The owner of the organization that `FOUNDED` starts with, and a token of theirs with every scope. */
+/** The owner that `BOOTSTRAPPED` creates, and their token with every scope. */
 export const OWNER = { email: "olivia@acme.example", password: "a-long-enough-password" };
 export const OWNER_TOKEN = "csn_the-token-of-the-owner-in-tests";
 
 /** An organization with an owner and nothing else. */
-export const FOUNDED: Start = {
+export const BOOTSTRAPPED: ServerOptions = {
   args: ["serve"],
   env: {
     COUNTERSIGN_BOOTSTRAP_ORGANIZATION: "Acme",
@@ -30,36 +30,36 @@ export const FOUNDED: Start = {
   },
 };
 
-/** Nothing at all: the first start. */
-export const EMPTY: Start = { args: ["serve"], env: {} };
+/** An empty database, as on the first start. */
+export const EMPTY: ServerOptions = { args: ["serve"], env: {} };
 
-/** The demo organization, in the one database that it takes. */
-export const DEMO: Start = { args: ["demo"], env: { DATABASE_URL: "sqlite://data/demo.db" } };
+/** The demo organization. The `demo` command accepts only this database. */
+export const DEMO: ServerOptions = { args: ["demo"], env: { DATABASE_URL: "sqlite://data/demo.db" } };
 
 /** A running server. */
 export interface Server {
-  /** Its address, without a slash at the end. */
+  /** The base URL, without a trailing slash. */
   url: string;
-  /** What it has printed so far, such as a set-up link. */
+  /** Returns the output so far, which can include a setup link. */
   output: () => string;
-  /** Runs another subcommand on the same database, and gives what it prints. */
+  /** Runs another subcommand on the same database, and returns its output. */
   run: (...args: string[]) => Promise<string>;
-  /** Kills the server in the middle of whatever it does, and starts it again at the same address on the same database, with `more` settings. */
-  crash: (more?: Record<string, string>) => Promise<void>;
+  /** Kills the server with SIGKILL and restarts it on the same port and database, with `extraEnv` added. */
+  killAndRestart: (extraEnv?: Record<string, string>) => Promise<void>;
   stop: () => Promise<void>;
 }
 
-export async function startServer(start: Start): Promise<Server> {
+export async function startServer(options: ServerOptions): Promise<Server> {
   const program = process.env.COUNTERSIGN_SERVER;
   if (!program) throw new Error("COUNTERSIGN_SERVER is not set; run the tests through script/test e2e");
   const folder = await mkdtemp(join(tmpdir(), "countersign-end2end-"));
-  const env: NodeJS.ProcessEnv = { ...process.env, DATABASE_URL: `sqlite://${folder}/test.db`, ...start.env };
-  // Migrating an empty database takes a good part of a short test. The tests of the first start still do it, and the demo.
+  const env: NodeJS.ProcessEnv = { ...process.env, DATABASE_URL: `sqlite://${folder}/test.db`, ...options.env };
+  // Copy a migrated database, because migrating takes much of a short test's time. First-start and demo tests still migrate.
   const migrated = process.env.COUNTERSIGN_MIGRATED;
-  if (migrated && start.env.COUNTERSIGN_BOOTSTRAP_ORGANIZATION) await copyFile(migrated, join(folder, "test.db"));
+  if (migrated && options.env.COUNTERSIGN_BOOTSTRAP_ORGANIZATION) await copyFile(migrated, join(folder, "test.db"));
   let output = "";
   const launch = async (listen: string) => {
-    const child = spawn(program, [...start.args, "--listen", listen], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(program, [...options.args, "--listen", listen], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
     child.stderr.on("data", (text) => (output += text));
     const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
     const url = await new Promise<string>((resolve, reject) => {
@@ -80,11 +80,11 @@ export async function startServer(start: Start): Promise<Server> {
 
   let running = await launch("127.0.0.1:0");
   const { host, port, hostname } = new URL(running.url);
-  const url = `http://${start.host ?? hostname}:${port}`;
-  env.COUNTERSIGN_PUBLIC_URL = `${url}${start.path ?? ""}`;
+  const url = `http://${options.host ?? hostname}:${port}`;
+  env.COUNTERSIGN_PUBLIC_URL = `${url}${options.path ?? ""}`;
   const run = async (...args: string[]) => (await promisify(execFile)(program, args, { cwd: folder, env })).stdout;
-  const crash = async (more = {}) => {
-    Object.assign(env, more);
+  const killAndRestart = async (extraEnv = {}) => {
+    Object.assign(env, extraEnv);
     await running.end("SIGKILL");
     running = await launch(host);
   };
@@ -92,5 +92,5 @@ export async function startServer(start: Start): Promise<Server> {
     await running.end("SIGTERM");
     await rm(folder, { recursive: true, force: true });
   };
-  return { url, output: () => output, run, crash, stop };
+  return { url, output: () => output, run, killAndRestart, stop };
 }

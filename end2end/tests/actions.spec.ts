@@ -1,10 +1,10 @@
-// Actions that an organization defines itself, from a click in the settings to a command that ran once.
+// Custom actions, from defining one in the settings to running its command.
 import { writeFile } from "node:fs/promises";
 import { expect, test } from "../fixtures";
-import { api, gate, ONE_APPROVAL } from "../support/acme";
-import { place, protects } from "../support/editor";
-import { ask, choices, expectError, expectNotice, field, main } from "../support/parts";
-import { expectEnd, opened, Pipeline } from "../support/pipeline";
+import { createApiProject, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { bindingSelect, actionsSelect } from "../support/editor";
+import { openDialog, choices, expectError, expectNotice, field, main } from "../support/locators";
+import { expectExit, waitForRequestPath, Pipeline } from "../support/pipeline";
 
 const PLAN = `  # aws_db_instance.main will be updated in-place
   ~ resource "aws_db_instance" "main" {
@@ -12,8 +12,8 @@ const PLAN = `  # aws_db_instance.main will be updated in-place
     }
 `;
 
-test("Terraform waits for two people, who see its plan, and runs once", async ({ server, rest, owner, join, visit, islands, axe }) => {
-  await api(rest);
+test("a Terraform plan is shown to two approvers and runs once after both approve", async ({ server, rest, owner, join, visit, waitForHydration, axe }) => {
+  await createApiProject(rest);
   const people = { Ana: await join({ name: "Ana" }), Bo: await join({ name: "Bo" }) };
   await visit(owner, "/settings");
   await main(owner).getByRole("link", { name: /^Actions/ }).click();
@@ -22,37 +22,37 @@ test("Terraform waits for two people, who see its plan, and runs once", async ({
   await axe(owner);
 
   await main(owner).getByRole("table", { name: "Your actions" }).getByRole("link", { name: /^Create policy/ }).click();
-  await islands(owner);
-  await expect(protects(owner).locator("option:checked")).toHaveText("Terraform Apply");
-  await expect(place(owner)).toHaveValue("named:production");
+  await waitForHydration(owner);
+  await expect(actionsSelect(owner).locator("option:checked")).toHaveText("Terraform Apply");
+  await expect(bindingSelect(owner)).toHaveValue("named:production");
   await field(owner, "Approvals").fill("2");
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectNotice(owner, "Policy created.");
 
   const { secret } = await rest.post("/tokens", { name: "ci", scopes: ["requests.open", "requests.read", "requests.claim"] });
-  const pipeline = await Pipeline.at(server, secret);
+  const pipeline = await Pipeline.create(server, secret);
   try {
     await writeFile(`${pipeline.folder}/plan.txt`, PLAN);
     const target = "--project api --environment production";
     const running = pipeline.start(`exec countersign run --action terraform.apply ${target} --reason 'More room' --payload plan.txt -- ./deploy.sh`);
-    const address = await opened(running);
+    const address = await waitForRequestPath(running);
     for (const [name, page] of Object.entries(people)) {
-      expect(await pipeline.ran()).toBe("");
+      expect(await pipeline.readRunLog()).toBe("");
       await page.goto(address);
       await expect(page.getByRole("heading", { level: 1 })).toHaveText("Apply Terraform plan to api / production");
       await expect(main(page)).toContainText("aws_db_instance.main will be updated in-place");
       await page.getByRole("button", { name: "Approve", exact: true }).click();
       await expect(main(page)).toContainText(`${name} approved`);
     }
-    await expectEnd(running, 0, /Ana approved[^]*Bo approved[^]*succeeded/);
-    expect(await pipeline.ran()).toMatch(/^ran \d+\n$/);
+    await expectExit(running, 0, /Ana approved[^]*Bo approved[^]*succeeded/);
+    expect(await pipeline.readRunLog()).toMatch(/^ran \d+\n$/);
   } finally {
     await pipeline.close();
   }
 
   await visit(owner, "/audit");
-  for (const says of ["defined the action", "Ana approved", "Bo approved", "started running the request", "reported success"]) {
-    await expect(main(owner)).toContainText(says);
+  for (const text of ["defined the action", "Ana approved", "Bo approved", "started running the request", "reported success"]) {
+    await expect(main(owner)).toContainText(text);
   }
   await visit(owner, "/audit?kind=action.created");
   await main(owner).getByRole("link", { name: "action terraform.apply", exact: true }).click();
@@ -60,7 +60,7 @@ test("Terraform waits for two people, who see its plan, and runs once", async ({
 });
 
 test("an action is defined, changed, archived and restored", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
-  await api(rest);
+  await createApiProject(rest);
   await visit(owner, "/settings/actions");
   await owner.getByRole("link", { name: "New action" }).click();
   await field(owner, "Verb").fill("Change DNS records of");
@@ -82,15 +82,15 @@ test("an action is defined, changed, archived and restored", { tag: "@also-witho
   await expectNotice(owner, "The action DNS change was saved.");
   expect(await rest.get("/actions/dns.change")).toMatchObject({ name: "DNS change", risk: "critical", targets: ["project"], blockedByFreeze: true });
 
-  // A policy that names it keeps it.
-  const { policy } = await gate(rest, { ...ONE_APPROVAL, name: "DNS", scope: "project", actions: ["dns.change"] }, { project: "api" });
+  // An action can't be archived while a policy uses it.
+  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "DNS", scope: "project", actions: ["dns.change"] }, { project: "api" });
   const archive = async () => {
-    const dialog = await ask(owner, owner.getByRole("button", { name: "Archive action…" }), "Archive the action DNS change?");
+    const dialog = await openDialog(owner, owner.getByRole("button", { name: "Archive action…" }), "Archive the action DNS change?");
     await dialog.getByRole("button", { name: "Archive action" }).click();
   };
   await archive();
   await expect(owner.getByRole("alert")).toContainText("The action wasn't archived");
-  await rest.done("POST", `/approval-policies/${policy}/archival`);
+  await rest.callOk("POST", `/approval-policies/${policy}/archival`);
   await archive();
   await expectNotice(owner, "The action DNS change was archived.");
   await axe(owner);
@@ -104,8 +104,8 @@ test("an action is defined, changed, archived and restored", { tag: "@also-witho
   await expect(offered).toHaveCount(1);
 });
 
-test("a new request says which target and payload suit an action", { tag: "@also-without-script" }, async ({ rest, owner, visit, hydrated }) => {
-  await api(rest);
+test("the new request form describes an action's target and payload", { tag: "@also-without-script" }, async ({ rest, owner, visit, hydrated }) => {
+  await createApiProject(rest);
   await rest.post("/actions", { key: "dns.change", targets: ["project"], payloadSchema: { type: "object", required: ["record"] } });
   await visit(owner, "/requests/new");
   await owner.getByRole("combobox", { name: "Action" }).selectOption("dns.change");
@@ -124,10 +124,10 @@ test("a new request says which target and payload suit an action", { tag: "@also
   await expectNotice(owner, "needed no approval: no policy applies.");
 });
 
-test("one of many actions is found in the policy editor", async ({ rest, owner, join, visit, axe }) => {
+test("the policy editor can search a long list of actions", async ({ rest, owner, join, visit, axe }) => {
   for (let number = 1; number <= 40; number++) await rest.post("/actions", { key: `job.run_${number}` });
   await visit(owner, "/approval-policies/new");
-  await protects(owner).selectOption("chosen");
+  await actionsSelect(owner).selectOption("chosen");
   await owner.getByRole("searchbox", { name: "Search actions" }).fill("run 17");
   const found = choices(owner, "Your actions").getByRole("checkbox");
   await expect(found).toHaveCount(1);
@@ -139,7 +139,7 @@ test("one of many actions is found in the policy editor", async ({ rest, owner, 
   await expectNotice(owner, "Policy created.");
   expect((await rest.get("/approval-policies")).items[0].policy.actions).toEqual(["job.run_17"]);
 
-  // Who can't change policies reads the same list.
+  // A member who can't manage policies sees the list read-only.
   const ana = await join({ name: "Ana" });
   await visit(ana, "/settings/actions");
   await expect(ana.getByRole("link", { name: "Job Run 17", exact: true })).toBeVisible();

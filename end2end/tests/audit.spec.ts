@@ -1,8 +1,8 @@
-// The audit log as an auditor uses it: narrowed, read to the second, and taken away with what verifies it.
+// The audit log: filters, event details and signed exports.
 import { expect, test } from "../fixtures";
-import { main } from "../support/parts";
+import { main } from "../support/locators";
 
-test("an address holds only what narrows, and says what in it means nothing", async ({ owner, visit, axe }) => {
+test("the URL has only active filters, and invalid filters are reported", async ({ owner, visit, axe }) => {
   await visit(owner, "/audit");
   await owner.getByLabel("Request, policy or reason").fill("acme");
   await expect(owner).toHaveURL(/\/audit\?q=acme$/);
@@ -19,7 +19,7 @@ test("an address holds only what narrows, and says what in it means nothing", as
   await expect(main(owner)).toContainText("created the organization");
 });
 
-test("an event shows its hash, and the key that verifies an export is a file", async ({ owner, visit, axe }) => {
+test("an event shows its hash, and the export's public key can be downloaded", async ({ owner, visit, axe }) => {
   await visit(owner, "/audit");
   const first = main(owner).locator("#event-1");
   await expect(first.locator("time")).toHaveText(/^\d\d:\d\d:\d\d/);
@@ -37,7 +37,7 @@ test("an event shows its hash, and the key that verifies an export is a file", a
   expect(download.suggestedFilename()).toBe("countersign-audit.pem");
 });
 
-test("on a phone the filters fold away and say how many narrow", async ({ owner, visit, axe }) => {
+test("on a phone, the filters collapse and show how many are active", async ({ owner, visit, axe }) => {
   await owner.setViewportSize({ width: 390, height: 844 });
   await visit(owner, "/audit?kind=organization.created&prominent=true");
   const actor = owner.getByLabel("Actor", { exact: true });
@@ -52,7 +52,7 @@ test("on a phone the filters fold away and say how many narrow", async ({ owner,
   await expect(fold).toBeHidden();
 });
 
-test("kinds of events are found by a word, and stay in the address", async ({ owner, visit, axe }) => {
+test("event kinds can be searched, and the selection is kept in the URL", async ({ owner, visit, axe }) => {
   await visit(owner, "/audit");
   const kinds = owner.getByRole("group", { name: "Choose kinds of events" });
   await owner.getByRole("button", { name: /^Kind/ }).click();
@@ -65,7 +65,7 @@ test("kinds of events are found by a word, and stay in the address", async ({ ow
   await expect(owner.getByRole("button", { name: /^Kind/ })).toContainText("1");
   await expect(main(owner)).toContainText("created the organization");
 
-  // A group as a whole, and a span of time beside it.
+  // Combine a whole group of kinds with a date range.
   await visit(owner, "/audit?kind=people");
   await main(owner).getByRole("link", { name: "Today" }).click();
   await expect(owner).toHaveURL(/\/audit\?kind=people&from=[\d-]+&until=[\d-]+$/);

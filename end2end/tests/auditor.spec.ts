@@ -1,14 +1,14 @@
-// What an auditor of the demo organization is asked: who skipped approvals last month, and which?
+// An auditor's task in the demo organization: finding who skipped which approvals last month.
 import type { Page } from "@playwright/test";
 import { expect, signIn, test as base } from "../fixtures";
-import { main } from "../support/parts";
+import { main } from "../support/locators";
 
 const test = base.extend({ server: async ({ demo }, use) => use(demo) });
 
 const RUTH = { email: "ruth@northwind.example", password: "northwind-demo" };
 
-/** Clicks, and counts. */
-async function clicks(page: Page, names: string[]): Promise<number> {
+/** Follows the named links and returns the number of clicks. */
+async function clickLinks(page: Page, names: string[]): Promise<number> {
   for (const name of names) await page.getByRole("link", { name, exact: true }).first().click();
   return names.length;
 }
@@ -16,7 +16,7 @@ async function clicks(page: Page, names: string[]): Promise<number> {
 test("last month's skipped policies are 2 clicks away", { tag: "@also-without-script" }, async ({ page, visit, axe }) => {
   await signIn(page, RUTH);
   await visit(page, "/");
-  expect(await clicks(page, ["Break-glass", "Last month"])).toBe(2);
+  expect(await clickLinks(page, ["Break-glass", "Last month"])).toBe(2);
   const line = page.getByRole("row").filter({ hasText: "INC-2274" });
   for (const words of ["Aiko Tanaka", "us-1", "14 minutes", "Cluster Command Policy", "Not justified"]) await expect(line).toContainText(words);
   await axe(page);
@@ -24,7 +24,7 @@ test("last month's skipped policies are 2 clicks away", { tag: "@also-without-sc
   expect(download.suggestedFilename()).toMatch(/^countersign-break-glass-northwind-cloud-\d{4}-\d\d-\d\d\.csv$/);
 });
 
-test("on a phone each session is a small card, and every filter is there", async ({ page, visit, axe }) => {
+test("on a phone, sessions are compact cards and all filters are available", async ({ page, visit, axe }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await signIn(page, RUTH);
   await visit(page, "/break-glass");

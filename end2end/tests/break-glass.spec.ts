@@ -1,24 +1,24 @@
-// An emergency, from its first click to its review.
+// Break-glass sessions, from start to review.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { ask, card, choices, expectNotice, field, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { openDialog, card, choices, expectNotice, field, main } from "../support/locators";
 import type { Rest } from "../support/rest";
 
-const SECOND = { name: "Project gate", description: "", scope: "project", actions: ["release.deploy"], quorum: { minApprovals: 2 } };
+const PROJECT_POLICY = { name: "Project gate", description: "", scope: "project", actions: ["release.deploy"], quorum: { minApprovals: 2 } };
 const REASON = "Checkout is down for everybody";
 
-/** Two policies and a freeze stand in the way of production. */
-async function guarded(rest: Rest): Promise<{ production: string }> {
-  const { production } = await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
-  await gate(rest, SECOND, { project: "api" });
+/** Protects production with two policies and a freeze. */
+async function protectProduction(rest: Rest): Promise<{ production: string }> {
+  const { production } = await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  await createBoundPolicy(rest, PROJECT_POLICY, { project: "api" });
   await rest.post(`/environments/${production}/freeze`, { reason: "Black Friday" });
   return { production };
 }
 
-/** Starts a session for deployments to production, as a person does. */
-async function start(page: Page, visit: (page: Page, path: string) => Promise<void>) {
+/** Starts a session for production deployments through the UI. */
+async function startSession(page: Page, visit: (page: Page, path: string) => Promise<void>) {
   await visit(page, "/break-glass");
   await page.getByRole("link", { name: "Start break-glass" }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Start break-glass");
@@ -30,38 +30,38 @@ async function start(page: Page, visit: (page: Page, path: string) => Promise<vo
   await expectNotice(page, "Break-glass is active.");
 }
 
-/** Opens a deployment in person. */
-const opened = (page: Page) => page.request.post("/api/v1/requests", { data: deploy() });
+/** Requests a deployment with the page's login session, not with a token. */
+const requestDeploy = (page: Page) => page.request.post("/api/v1/requests", { data: deployRequest() });
 
 const bar = (page: Page) => page.getByRole("region", { name: "Your break-glass session" });
 
-test("a session bypasses two policies and a freeze in full view, is revoked, and is reviewed by somebody else", async ({ rest, owner, join, visit, axe }) => {
-  await guarded(rest);
+test("a session visibly bypasses two policies and a freeze, is revoked, and is reviewed by someone else", async ({ rest, owner, join, visit, axe }) => {
+  await protectProduction(rest);
   await rest.post("/org-roles", { name: "watch", permissions: ["break_glass.revoke", "security.alerts", "audit.read"] });
   const bo = await join({ name: "Bo", orgRoles: ["watch"] });
   const ruth = await join({ name: "Ruth", orgRoles: ["auditor"] });
-  expect((await opened(owner)).status()).toBe(422);
+  expect((await requestDeploy(owner)).status()).toBe(422);
 
-  await start(owner, visit);
+  await startSession(owner, visit);
   await expect(bar(owner)).toContainText("Everything you do is logged.");
   await axe(owner);
   const session = new URL(owner.url()).pathname;
-  // An auditor isn't alerted, and sees it at home.
+  // An auditor gets no alert, but sees the session on the home page.
   await visit(ruth, "/");
   await expect(card(ruth, "Active break-glass").getByRole("link")).toHaveAttribute("href", session);
 
-  const request = await (await opened(owner)).json();
+  const request = await (await requestDeploy(owner)).json();
   expect(request).toMatchObject({ gate: "bypassed", state: "approved", basis: "break_glass" });
   await visit(owner, `/approvals/${request.id}`);
   await expect(bar(owner)).toBeVisible();
   await expect(main(owner)).toContainText("Break-glass skipped the approvals of this request");
   await expect(main(owner)).toContainText("One approval (version 1), Project gate (version 1)");
   await expect(main(owner)).toContainText("the freeze of production");
-  const told = owner.locator("#bypassed").getByRole("listitem");
-  await expect(told).toHaveText([/^One approval \(version 1\)$/, /^Project gate \(version 1\)$/, /^Freeze of production: Black Friday$/]);
+  const bypassedItems = owner.locator("#bypassed").getByRole("listitem");
+  await expect(bypassedItems).toHaveText([/^One approval \(version 1\)$/, /^Project gate \(version 1\)$/, /^Freeze of production: Black Friday$/]);
   await axe(owner);
 
-  // Whoever looks after security was told of the start and of the bypass, and can stop it.
+  // A member with security alerts was notified of the start and the bypass, and can end the session.
   await visit(bo, "/notifications/alerts");
   await expect(main(bo)).toContainText("started break-glass for release.deploy at api / production");
   await expect(main(bo)).toContainText("skipped One approval (version 1), Project gate (version 1)");
@@ -71,14 +71,14 @@ test("a session bypasses two policies and a freeze in full view, is revoked, and
   await expect(bo.locator("#session-bypassed")).toContainText("Freeze of production: Black Friday");
   await expect(bar(bo)).toHaveCount(0);
   await expect(bo.locator("#timeline").getByRole("link", { name: `#${request.number}` }).first()).toHaveAttribute("href", `/approvals/${request.id}`);
-  const question = await ask(bo, bo.getByRole("button", { name: "End this session…" }), "End this session?");
+  const question = await openDialog(bo, bo.getByRole("button", { name: "End this session…" }), "End this session?");
   await expect(question).toContainText(`#${request.number} Deploy api / production`);
   await field(question, "Why").fill("It is fixed");
   await question.getByRole("button", { name: /^End the session of/ }).click();
   await expectNotice(bo, "Session ended.");
 
-  // The next one is gated again, and what was not claimed is approved no longer.
-  expect((await opened(owner)).status()).toBe(422);
+  // New requests are blocked again, and the unclaimed request loses its approval.
+  expect((await requestDeploy(owner)).status()).toBe(422);
   await visit(owner, `/approvals/${request.id}`);
   await expect(bar(owner)).toHaveCount(0);
   await expect(main(owner)).toContainText("its break-glass session ended");
@@ -113,7 +113,7 @@ test("a session bypasses two policies and a freeze in full view, is revoked, and
   await visit(ruth, "/break-glass");
   await expect(line).toContainText("Justified");
 
-  // The log shows all of it, under the band of its session.
+  // The audit log groups the events under their session.
   await visit(ruth, "/audit");
   const band = ruth.getByRole("group", { name: "Break-glass" }).first();
   await expect(band).toBeVisible();
@@ -123,8 +123,8 @@ test("a session bypasses two policies and a freeze in full view, is revoked, and
   await axe(ruth);
 });
 
-test("what is missing stands beside its field, and nothing that was typed is lost", async ({ rest, owner, visit, axe }) => {
-  await guarded(rest);
+test("the start form shows errors beside its fields and keeps the input", async ({ rest, owner, visit, axe }) => {
+  await protectProduction(rest);
   await visit(owner, "/break-glass/start");
   await owner.getByLabel("Reason").first().fill(REASON);
   await owner.getByRole("button", { name: "Start break-glass" }).click();
@@ -134,9 +134,9 @@ test("what is missing stands beside its field, and nothing that was typed is los
   await axe(owner);
 });
 
-test("the holder ends a session from the bar, and one at a time is enough", { tag: "@also-without-script" }, async ({ rest, owner, visit }) => {
-  await guarded(rest);
-  await start(owner, visit);
+test("the holder ends a session from the bar, and can have only one at a time", { tag: "@also-without-script" }, async ({ rest, owner, visit }) => {
+  await protectProduction(rest);
+  await startSession(owner, visit);
   await visit(owner, "/break-glass/start");
   await expect(main(owner)).toContainText("You already have an active break-glass session. It ends in");
   await expect(owner.getByRole("button", { name: "Start break-glass" })).toHaveCount(0);
@@ -151,10 +151,10 @@ test("the holder ends a session from the bar, and one at a time is enough", { ta
   await expect(bar(owner)).toHaveCount(0);
 });
 
-test("the question before the end names the approvals that lapse", async ({ rest, owner, visit, axe }) => {
-  await guarded(rest);
-  await start(owner, visit);
-  const request = await (await opened(owner)).json();
+test("the confirmation for ending a session lists the approvals that will expire", async ({ rest, owner, visit, axe }) => {
+  await protectProduction(rest);
+  await startSession(owner, visit);
+  const request = await (await requestDeploy(owner)).json();
   await bar(owner).getByRole("link", { name: "End now…" }).click();
   const question = card(owner, "End this session?");
   await expect(question).toContainText(`#${request.number} Deploy api / production`);
@@ -169,10 +169,10 @@ test("the question before the end names the approvals that lapse", async ({ rest
   await expect(main(owner)).toContainText("Expired");
 });
 
-test("where a policy gates it, the session starts when it is approved", async ({ rest, owner, join, visit }) => {
-  await guarded(rest);
+test("a session that requires approval starts when it's approved", async ({ rest, owner, join, visit }) => {
+  await protectProduction(rest);
   const careful = { name: "Two keys", description: "", scope: "organization", actions: ["break_glass.initiate"], quorum: { minApprovals: 1 } };
-  await gate(rest, careful, { organization: true });
+  await createBoundPolicy(rest, careful, { organization: true });
   const bo = await join({ name: "Bo" });
   await visit(owner, "/break-glass/start");
   await expect(main(owner)).toContainText("This needs approval by Two keys first");
@@ -195,7 +195,7 @@ test("where a policy gates it, the session starts when it is approved", async ({
   await expect(bar(owner)).toBeVisible();
 });
 
-test("the limits are the organization's", async ({ owner, visit }) => {
+test("an organization can configure its session limits", async ({ owner, visit }) => {
   await visit(owner, "/settings/organization");
   const limits = card(owner, "Break-glass");
   await limits.getByLabel("Longest session (minutes)").fill("20");

@@ -1,28 +1,28 @@
 // Deciding one request after another.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { card, expectNotice, field, main, reject } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { card, expectNotice, field, main, reject } from "../support/locators";
 import type { Rest } from "../support/rest";
 
 const PHONE = { width: 390, height: 844 };
 const WIDE = { width: 1440, height: 900 };
 const CHANGE = { mediaType: "application/yaml", text: "replicas: 6\nimage: api:1.5.1\n", before: "replicas: 4\nimage: api:1.5.0\n" };
 
-/** As many requests as there are reasons, each for an environment of its own; opened by the owner. */
-async function opened(rest: Rest, ...reasons: string[]): Promise<{ id: string; number: number }[]> {
-  await api(rest);
-  const { policy } = await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+/** Opens one request per reason as the owner, each for its own environment. */
+async function openRequests(rest: Rest, ...reasons: string[]): Promise<{ id: string; number: number }[]> {
+  await createApiProject(rest);
+  const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const requests = [];
-  for (const [at, reason] of reasons.entries()) {
-    await rest.post("/environments", { project: "api", name: `region-${at}` });
-    await rest.post("/policy-bindings", { policy, environment: `api/region-${at}` });
-    requests.push(await rest.post("/requests", deploy({ target: { project: "api", environment: `region-${at}` }, reason, payload: CHANGE })));
+  for (const [index, reason] of reasons.entries()) {
+    await rest.post("/environments", { project: "api", name: `region-${index}` });
+    await rest.post("/policy-bindings", { policy, environment: `api/region-${index}` });
+    requests.push(await rest.post("/requests", deployRequest({ target: { project: "api", environment: `region-${index}` }, reason, payload: CHANGE })));
   }
   return requests;
 }
 
-test("after each decision the next request opens, until nothing is left", { tag: "@also-without-script" }, async ({ rest, join, visit, axe }) => {
-  const [one, two, three] = (await opened(rest, "The first", "The second", "The third")) as [any, any, any];
+test("each decision opens the next request, until none is left", { tag: "@also-without-script" }, async ({ rest, join, visit, axe }) => {
+  const [one, two, three] = (await openRequests(rest, "The first", "The second", "The third")) as [any, any, any];
   const bo = await join({ name: "Bo" });
   await bo.setViewportSize(WIDE);
   await visit(bo, "/approvals");
@@ -47,7 +47,7 @@ test("after each decision the next request opens, until nothing is left", { tag:
 });
 
 test("the list beside a request keeps its filters", async ({ rest, join, visit }) => {
-  await opened(rest, "Fix checkout", "More room", "Fix search");
+  await openRequests(rest, "Fix checkout", "More room", "Fix search");
   const bo = await join({ name: "Bo" });
   await bo.setViewportSize(WIDE);
   await visit(bo, "/approvals?q=fix");
@@ -61,8 +61,8 @@ test("the list beside a request keeps its filters", async ({ rest, join, visit }
   await expect(main(bo)).toContainText("Fix checkout");
 });
 
-test("a long list beside a request shows its line", { tag: "@also-without-script" }, async ({ rest, join, visit, hydrated }) => {
-  const [oldest] = (await opened(rest, ...Array.from({ length: 20 }, (_, at) => `Region ${at}`))) as [any];
+test("a long sidebar list scrolls to the current request", { tag: "@also-without-script" }, async ({ rest, join, visit, hydrated }) => {
+  const [oldest] = (await openRequests(rest, ...Array.from({ length: 20 }, (_, at) => `Region ${at}`))) as [any];
   const bo = await join({ name: "Bo" });
   await bo.setViewportSize(WIDE);
   await visit(bo, `/approvals/${oldest.id}`);
@@ -71,12 +71,12 @@ test("a long list beside a request shows its line", { tag: "@also-without-script
   await expect(line).toHaveAttribute("aria-current", "page");
   const box = await line.boundingBox();
   expect(box!.y + box!.height).toBeLessThan(WIDE.height);
-  // Nothing scrolls there without script, so the list begins shortly before it.
+  // Without JavaScript the list can't scroll, so it starts shortly before the current request.
   if (!hydrated) await expect(beside.getByRole("listitem")).toHaveCount(3);
 });
 
 test("on a phone the change and the decision are on the first screen", async ({ rest, join, visit, axe }) => {
-  const [one] = (await opened(rest, "Retry failed webhooks", "Another")) as [any];
+  const [one] = (await openRequests(rest, "Retry failed webhooks", "Another")) as [any];
   const bo = await join({ name: "Bo" });
   await bo.setViewportSize(PHONE);
   await visit(bo, "/approvals");
@@ -90,9 +90,9 @@ test("on a phone the change and the decision are on the first screen", async ({ 
   await expectNotice(bo, `You approved #${one.number}.`);
 });
 
-test("what was requested in the browser runs there", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+test("a request opened in the browser can be run in the browser", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
   const rosa = await join({ name: "Rosa" });
   await visit(rosa, "/requests/new");

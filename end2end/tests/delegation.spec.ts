@@ -1,25 +1,25 @@
 // Approving for someone who is away.
-import { expect, test, type Newcomer } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { card, expectError, expectNotice, main, unfold } from "../support/parts";
+import { expect, test, type Invitee } from "../fixtures";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { card, expectError, expectNotice, main, expandCard } from "../support/locators";
 import type { Rest } from "../support/rest";
 
-const ANA: Newcomer = { name: "Ana" };
-const BO: Newcomer = { name: "Bo" };
+const ANA: Invitee = { name: "Ana" };
+const BO: Invitee = { name: "Bo" };
 
 /** The day in the organization's time zone, which is UTC. */
 const today = () => new Date().toISOString().slice(0, 10);
 
-/** A request that one of these people has to approve, or a delegate. */
-async function asked(rest: Rest, users: string[]): Promise<{ id: string; number: number }> {
-  await api(rest);
-  await gate(rest, { ...ONE_APPROVAL, approvers: { users }, allowDelegates: true }, { environment: "api/production" });
-  return rest.post("/requests", deploy());
+/** Opens a request that one of these users, or their delegate, must approve. */
+async function openRequest(rest: Rest, users: string[]): Promise<{ id: string; number: number }> {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, approvers: { users }, allowDelegates: true }, { environment: "api/production" });
+  return rest.post("/requests", deployRequest());
 }
 
-test("someone who is away lets a colleague approve, and everyone sees for whom", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
+test("a delegate approves for an absent member, and the request shows for whom", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
   const [ana, bo] = [await join(ANA), await join(BO)];
-  const request = await asked(rest, ["ana@acme.example"]);
+  const request = await openRequest(rest, ["ana@acme.example"]);
 
   await visit(ana, "/account");
   const delegation = card(ana, "Delegation");
@@ -39,7 +39,7 @@ test("someone who is away lets a colleague approve, and everyone sees for whom",
   await expect(main(bo).getByRole("listitem").filter({ hasText: `#${request.number}` })).toContainText("For Ana");
   await visit(bo, `/approvals/${request.id}`);
   await expect(main(bo)).toContainText("You decide for Ana, who is away.");
-  await unfold(bo, "Policies");
+  await expandCard(bo, "Policies");
   await expect(card(bo, "Policies")).toContainText("Bo can approve for Ana.");
   await axe(bo);
   await bo.getByRole("button", { name: "Approve", exact: true }).click();
@@ -54,9 +54,9 @@ test("someone who is away lets a colleague approve, and everyone sees for whom",
   await expect(card(bo, "Delegation")).not.toContainText("You approve for Ana");
 });
 
-test("a delegate who can approve as well chooses for whom", { tag: "@also-without-script" }, async ({ rest, join, visit }) => {
+test("a delegate who is also an approver chooses whom to decide for", { tag: "@also-without-script" }, async ({ rest, join, visit }) => {
   const [ana, bo] = [await join(ANA), await join(BO)];
-  const request = await asked(rest, ["ana@acme.example", "bo@acme.example"]);
+  const request = await openRequest(rest, ["ana@acme.example", "bo@acme.example"]);
   const made = await ana.request.post("/api/v1/delegations", { data: { delegate: "Bo", firstDay: today(), lastDay: today() } });
   expect(made.status(), await made.text()).toBe(201);
 

@@ -1,8 +1,8 @@
-// The manual in the product.
+// The built-in manual.
 import { expect, test } from "../fixtures";
-import { main } from "../support/parts";
+import { main } from "../support/locators";
 
-test("help leads to the manual, which can be searched and copied from", { tag: "@also-without-script" }, async ({ owner, visit, islands, hydrated }) => {
+test("Help opens the manual, which has search and copy buttons", { tag: "@also-without-script" }, async ({ owner, visit, waitForHydration, hydrated }) => {
   await visit(owner, "/simulator");
   await owner.getByRole("banner").getByRole("link", { name: "Help" }).click();
   await expect(owner).toHaveURL("/docs/policies");
@@ -14,7 +14,7 @@ test("help leads to the manual, which can be searched and copied from", { tag: "
   await expect(owner).toHaveURL("/docs/cli#exit-status");
   await expect(owner.getByRole("heading", { name: "Exit status" })).toBeInViewport();
 
-  await islands(owner);
+  await waitForHydration(owner);
   const code = main(owner).locator("copy-button").first();
   if (hydrated) {
     await code.getByRole("button", { name: "Copy" }).click();

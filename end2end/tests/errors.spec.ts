@@ -1,22 +1,22 @@
-// The four errors of docs/rules.md, section 13, with their words, on the page and by REST.
+// The exact messages of the four errors in docs/rules.md, section 13, in the UI and the REST API.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, groups } from "../support/acme";
-import { cutOff } from "../support/live";
-import { expectNotice, field, main, reject } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole } from "../support/acme";
+import { blockLiveUpdates } from "../support/live";
+import { expectNotice, field, main, reject } from "../support/locators";
 
 const BY_SRE = { name: "By SRE", scope: "environment", actions: ["release.deploy"], approvers: { teams: ["SRE"] }, quorum: { minApprovals: 2 }, conditions: { requireReason: true } };
 
-/** A review by REST, by whoever is signed in on the page. */
+/** Submits a review through the API, as the page's signed-in member. */
 const review = (page: Page, id: string, verdict = "approve") => page.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict } });
 
 test("422 policy violations", async ({ rest, owner, visit }) => {
-  const { production } = await api(rest);
-  await groups(rest);
-  await gate(rest, BY_SRE, { environment: "api/production" });
+  const { production } = await createApiProject(rest);
+  await createTeamsAndRole(rest);
+  await createBoundPolicy(rest, BY_SRE, { environment: "api/production" });
   await rest.post(`/environments/${production}/freeze`, { reason: "Quarter-end close" });
 
-  const answer = await rest.call("POST", "/requests", deploy({ reason: " " }));
+  const answer = await rest.call("POST", "/requests", deployRequest({ reason: " " }));
   expect(answer.status).toBe(422);
   expect(answer.body.detail).toBe("policy violations");
   expect(answer.body.violations.map((violation: { code: string }) => violation.code).sort()).toEqual(["environment-frozen", "reason-required"]);
@@ -32,12 +32,12 @@ test("422 policy violations", async ({ rest, owner, visit }) => {
 });
 
 test("403 you are not an eligible approver for this request", async ({ rest, join, visit }) => {
-  await api(rest);
-  await groups(rest);
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   const ana = await join({ name: "Ana", teams: ["SRE"] });
   const bo = await join({ name: "Bo", teams: ["platform"] });
-  await gate(rest, BY_SRE, { environment: "api/production" });
-  const { id } = await rest.post("/requests", deploy());
+  await createBoundPolicy(rest, BY_SRE, { environment: "api/production" });
+  const { id } = await rest.post("/requests", deployRequest());
 
   const answer = await review(bo, id);
   expect(answer.status()).toBe(403);
@@ -55,14 +55,14 @@ test("403 you are not an eligible approver for this request", async ({ rest, joi
 });
 
 test("409 already reviewed", async ({ rest, join, visit }) => {
-  await api(rest);
-  await groups(rest);
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   const ana = await join({ name: "Ana", teams: ["SRE"] });
-  await gate(rest, BY_SRE, { environment: "api/production" });
-  const { id } = await rest.post("/requests", deploy());
+  await createBoundPolicy(rest, BY_SRE, { environment: "api/production" });
+  const { id } = await rest.post("/requests", deployRequest());
 
-  // The other tab hears of nothing, as on a train.
-  await cutOff(ana.context());
+  // Block live updates, so that the second tab stays stale.
+  await blockLiveUpdates(ana.context());
   const second = await ana.context().newPage();
   await visit(ana, `/approvals/${id}`);
   await visit(second, `/approvals/${id}`);
@@ -77,13 +77,13 @@ test("409 already reviewed", async ({ rest, join, visit }) => {
 });
 
 test("404 request not found", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
-  await groups(rest);
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   const ana = await join({ name: "Ana", teams: ["SRE"] });
-  await gate(rest, BY_SRE, { environment: "api/production" });
-  const { id } = await rest.post("/requests", deploy());
+  await createBoundPolicy(rest, BY_SRE, { environment: "api/production" });
+  const { id } = await rest.post("/requests", deployRequest());
 
-  await cutOff(ana.context());
+  await blockLiveUpdates(ana.context());
   await visit(ana, `/approvals/${id}`);
   await field(ana, "Comment").fill("Looks right.");
   await rest.post(`/requests/${id}/cancellation`, { comment: "Not needed any more" });

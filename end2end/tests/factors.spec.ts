@@ -1,18 +1,18 @@
-// Second factors: adding them, logging in with them, and confirming what must be confirmed.
+// Second factors: enrollment, login and step-up confirmation.
 import type { Page } from "@playwright/test";
 import { expect, signIn, test } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { answerAsPasswordManager, AuthenticatorApp, providePasskeys } from "../support/authenticator";
-import { card, choices, expectError, expectNotice, field, main } from "../support/parts";
-import { FOUNDED, OWNER } from "../support/server";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { emulatePasswordManager, AuthenticatorApp, addVirtualAuthenticator } from "../support/authenticator";
+import { card, choices, expectError, expectNotice, field, main } from "../support/locators";
+import { BOOTSTRAPPED, OWNER } from "../support/server";
 
-const CONFIRMED = { ...ONE_APPROVAL, name: "Confirmed", requireStepUp: true };
+const STEP_UP_POLICY = { ...ONE_APPROVAL, name: "Confirmed", requireStepUp: true };
 const BO = { email: "bo@acme.example", password: OWNER.password };
 
 const heading = (page: Page) => page.getByRole("heading", { level: 1 });
 
-/** Reads the recovery codes that are shown once, and goes on. */
-async function recoveryCodes(page: Page): Promise<string[]> {
+/** Reads the recovery codes, which are shown only once, and continues. */
+async function saveRecoveryCodes(page: Page): Promise<string[]> {
   await expect(heading(page)).toHaveText("Your recovery codes");
   const codes = (await page.locator("pre.secret").innerText()).trim().split("\n");
   expect(codes).toHaveLength(10);
@@ -28,10 +28,10 @@ async function addApp(page: Page): Promise<{ app: AuthenticatorApp; codes: strin
   await field(page, "Code").fill(await app.code());
   await field(page, "Name").fill("Phone");
   await page.getByRole("button", { name: "Add app" }).click();
-  return { app, codes: await recoveryCodes(page) };
+  return { app, codes: await saveRecoveryCodes(page) };
 }
 
-/** Takes the first step of a log-in. */
+/** Completes the password step of a login. */
 async function enterPassword(page: Page, { email, password }: typeof BO) {
   await field(page, "Email address").fill(email);
   await page.getByLabel("Password").fill(password);
@@ -45,7 +45,7 @@ async function logOut(page: Page) {
   await expect(page).toHaveURL("/login");
 }
 
-test("who added an authenticator app logs in with its codes, or a recovery code", { tag: "@also-without-script" }, async ({ owner, another, visit, axe }) => {
+test("a member with an authenticator app logs in with a code or a recovery code", { tag: "@also-without-script" }, async ({ owner, newPage, visit, axe }) => {
   await visit(owner, "/account");
   await axe(owner);
   await owner.getByRole("link", { name: "Add authenticator app" }).click();
@@ -60,7 +60,7 @@ test("who added an authenticator app logs in with its codes, or a recovery code"
   await expect(card(owner, "Passkeys and authenticator apps")).toContainText("You have 10 recovery codes left.");
   await axe(owner);
 
-  const page = await another();
+  const page = await newPage();
   await visit(page, "/login?next=%2Faudit");
   await enterPassword(page, OWNER);
   await axe(page);
@@ -95,16 +95,16 @@ test("a second factor is renamed and removed", async ({ owner, visit }) => {
   await expect(owner.getByRole("button", { name: "Remove Old phone" })).toHaveCount(0);
 });
 
-test("an approval is confirmed with a code in the same form", { tag: "@also-without-script" }, async ({ rest, join, another, visit, axe }) => {
-  await api(rest);
-  await gate(rest, CONFIRMED, { environment: "api/production" });
-  const first = await rest.post("/requests", deploy());
+test("an approval is confirmed with a code in the same form", { tag: "@also-without-script" }, async ({ rest, join, newPage, visit, axe }) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, STEP_UP_POLICY, { environment: "api/production" });
+  const first = await rest.post("/requests", deployRequest());
   const bo = await join({ name: "Bo" });
   await visit(bo, "/account");
   const { app, codes } = await addApp(bo);
 
-  // A recovery code logs in, but confirms nothing.
-  const desk = await another();
+  // A recovery code works for login, but doesn't count as step-up confirmation.
+  const desk = await newPage();
   await signIn(desk, { ...BO, code: codes[0] });
   await visit(desk, `/approvals/${first.id}`);
   await axe(desk);
@@ -116,16 +116,16 @@ test("an approval is confirmed with a code in the same form", { tag: "@also-with
   await expectNotice(desk, `You approved #${first.number}`);
   expect((await rest.get(`/requests/${first.id}`)).reviews).toMatchObject([{ confirmed: "code" }]);
 
-  // For some minutes, that is enough.
-  const second = await rest.post("/requests", deploy());
+  // The confirmation stays valid for a few minutes.
+  const second = await rest.post("/requests", deployRequest());
   await visit(desk, `/approvals/${second.id}`);
   await expect(field(desk, "Code")).toHaveCount(0);
   await approve();
   await expectNotice(desk, `You approved #${second.number}`);
 });
 
-test("starting break-glass is confirmed where the organization requires it", async ({ rest, owner, another, visit, axe }) => {
-  await api(rest);
+test("starting break-glass needs a second factor if the organization requires it", async ({ rest, owner, newPage, visit, axe }) => {
+  await createApiProject(rest);
   await visit(owner, "/settings/organization");
   await owner.getByRole("checkbox", { name: /^Members must confirm/ }).check();
   await owner.getByRole("button", { name: "Save limits" }).click();
@@ -136,7 +136,7 @@ test("starting break-glass is confirmed where the organization requires it", asy
   await visit(owner, "/account");
   const { app, codes } = await addApp(owner);
 
-  const desk = await another();
+  const desk = await newPage();
   await signIn(desk, { ...OWNER, code: codes[0] });
   await visit(desk, "/break-glass/start");
   await desk.getByLabel("Reason").first().fill("Checkout is down");
@@ -165,22 +165,22 @@ test("an organization can require a second factor of its members", { tag: "@also
 });
 
 test.describe("passkeys", () => {
-  // Browsers have none at an IP address. The host counts from the second start on, when the port is known.
-  test.use({ start: { ...FOUNDED, host: "localhost" } });
-  test.beforeEach(({ server }) => server.crash());
+  // WebAuthn doesn't work on an IP address. The host takes effect after a restart, once the port is known.
+  test.use({ serverOptions: { ...BOOTSTRAPPED, host: "localhost" } });
+  test.beforeEach(({ server }) => server.killAndRestart());
 
-  test("a passkey logs in without a password, is a second step, and confirms an approval", async ({ rest, join, visit, axe }) => {
-    await api(rest);
-    await gate(rest, CONFIRMED, { environment: "api/production" });
-    const { id, number } = await rest.post("/requests", deploy());
+  test("a passkey works for passwordless login, as a second factor, and to confirm an approval", async ({ rest, join, visit, axe }) => {
+    await createApiProject(rest);
+    await createBoundPolicy(rest, STEP_UP_POLICY, { environment: "api/production" });
+    const { id, number } = await rest.post("/requests", deployRequest());
     const bo = await join({ name: "Bo" });
-    await providePasskeys(bo);
-    await answerAsPasswordManager(bo);
+    await addVirtualAuthenticator(bo);
+    await emulatePasswordManager(bo);
     await visit(bo, "/account");
     await axe(bo);
     await field(bo, "Name of the passkey").fill("Laptop");
     await bo.getByRole("button", { name: "Add passkey" }).click();
-    const codes = await recoveryCodes(bo);
+    const codes = await saveRecoveryCodes(bo);
     await visit(bo, "/account");
     await expect(card(bo, "Passkeys and authenticator apps")).toContainText("Laptop");
     await bo.getByRole("button", { name: "Add passkey" }).click();
@@ -205,15 +205,15 @@ test.describe("passkeys", () => {
     expect((await rest.get(`/requests/${id}`)).reviews).toMatchObject([{ confirmed: "passkey" }]);
   });
 
-  test("a key without a PIN is a second step, and confirms no approval", async ({ rest, join, visit, axe }) => {
-    await api(rest);
-    await gate(rest, CONFIRMED, { environment: "api/production" });
-    const { id } = await rest.post("/requests", deploy());
+  test("a key without a PIN works as a second factor, but can't confirm an approval", async ({ rest, join, visit, axe }) => {
+    await createApiProject(rest);
+    await createBoundPolicy(rest, STEP_UP_POLICY, { environment: "api/production" });
+    const { id } = await rest.post("/requests", deployRequest());
     const bo = await join({ name: "Bo" });
-    await providePasskeys(bo, { verifies: false });
+    await addVirtualAuthenticator(bo, { verifies: false });
     await visit(bo, "/account");
     await bo.getByRole("button", { name: "Add passkey" }).click();
-    await recoveryCodes(bo);
+    await saveRecoveryCodes(bo);
     await visit(bo, "/account");
     await expect(card(bo, "Passkeys and authenticator apps")).toContainText("This key can't confirm approvals");
     await axe(bo);

@@ -1,13 +1,13 @@
-// A form that is refused keeps everything that was typed, and says beside each field what is wrong.
+// Forms that fail validation keep their input and show errors beside their fields.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, groups, ONE_APPROVAL } from "../support/acme";
-import { bindLater, place, protects, unfold } from "../support/editor";
-import { card, choices, expectError, expectNotice, field, main, reject } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
+import { bindLater, bindingSelect, actionsSelect, expandSections } from "../support/editor";
+import { card, choices, expectError, expectNotice, field, main, reject } from "../support/locators";
 import { OWNER } from "../support/server";
 
-test("the policy editor keeps every field", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
-  await groups(rest);
+test("the policy editor keeps every field after a validation error", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
+  await createTeamsAndRole(rest);
   await join({ name: "Ana", teams: ["SRE"] });
   const box = (legend: string, name: RegExp) => choices(owner, legend).getByRole("checkbox", { name });
   const radio = (legend: string, name: RegExp) => choices(owner, legend).getByRole("radio", { name });
@@ -15,10 +15,10 @@ test("the policy editor keeps every field", { tag: "@also-without-script" }, asy
   await visit(owner, "/approval-policies/new");
   await field(owner, "Description").fill("Nights and weekends.");
   await bindLater(owner, /^Cluster/);
-  await protects(owner).selectOption("chosen");
+  await actionsSelect(owner).selectOption("chosen");
   await box("Actions", /^Command/).check();
   await box("Actions", /^Manifest Apply/).check();
-  await unfold(owner, "Who can approve", "Environments, labels, days and hours");
+  await expandSections(owner, "Who can approve", "Environments, labels, days and hours");
   await radio("Approvers", /^Only these/).check();
   await box("Approving teams", /^SRE/).check();
   await box("Approving org roles", /^tech-lead/).check();
@@ -99,7 +99,7 @@ test("a double click creates one policy", { tag: "@also-without-script" }, async
 test("a preview saves nothing and keeps what was typed", { tag: "@also-without-script" }, async ({ owner, visit, hydrated }) => {
   await visit(owner, "/approval-policies/new?preset=nothing-like-it");
   await field(owner, "Name").fill("Gate");
-  await place(owner).selectOption("the whole organization");
+  await bindingSelect(owner).selectOption("the whole organization");
   await field(owner, "Approvals").fill("4");
   // With script the preview needs no button.
   if (!hydrated) {
@@ -112,7 +112,7 @@ test("a preview saves nothing and keeps what was typed", { tag: "@also-without-s
   await expect(owner.getByText("Nothing needs approval yet")).toBeVisible();
 });
 
-test("each save is a version, and two editors never overwrite each other", async ({ rest, owner, visit, axe }) => {
+test("each save creates a version, and concurrent edits are detected", async ({ rest, owner, visit, axe }) => {
   const policy = await rest.post("/approval-policies", ONE_APPROVAL);
   const address = `/approval-policies/${policy.id}`;
   await visit(owner, `${address}/edit`);
@@ -125,12 +125,12 @@ test("each save is a version, and two editors never overwrite each other", async
   await owner.getByRole("button", { name: "Save new version" }).click();
   await expectNotice(owner, "Saved as version 3.");
   await owner.getByRole("link", { name: "Compare all 3 versions" }).click();
-  for (const says of ["created version 1", "saved version 2", "saved version 3"]) await expect(main(owner)).toContainText(says);
+  for (const text of ["created version 1", "saved version 2", "saved version 3"]) await expect(main(owner)).toContainText(text);
   await axe(owner);
 });
 
-test("a new request keeps its payload", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe }) => {
-  await api(rest);
+test("the new request form keeps its payload after a validation error", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe }) => {
+  await createApiProject(rest);
   const payload = '{\n  "image": "api:1.4.2",\n  "note": "<b>&amp;"\n';
   await visit(owner, "/requests/new");
   await field(owner, "Reason").fill("Fix checkout");
@@ -155,8 +155,8 @@ test("a new request keeps its payload", { tag: "@also-without-script" }, async (
   await expectNotice(owner, "needed no approval: no policy applies.");
 });
 
-test("a new request tells beforehand what would apply", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, hydrated }) => {
-  await api(rest);
+test("the new request form previews the required approvals", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, hydrated }) => {
+  await createApiProject(rest);
   await join({ name: "Bo" });
   const policy = await rest.post("/approval-policies", ONE_APPROVAL);
   await rest.post("/policy-bindings", { policy: policy.id, environment: "api/production" });
@@ -168,17 +168,17 @@ test("a new request tells beforehand what would apply", { tag: "@also-without-sc
   await expect(aside).toContainText("Approval needed");
   await expect(aside).toContainText("Can approve: Bo.");
   await expect(owner.getByRole("combobox", { name: "Action" })).toHaveValue("release.deploy");
-  // Nothing is said of an action that isn't chosen any more.
+  // Clearing the action clears the preview.
   await owner.getByRole("combobox", { name: "Action" }).selectOption("");
   if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
   await expect(aside).toContainText("Choose an action and a target");
 });
 
-test("who is logged out while writing comes back to what they wrote", { tag: "@also-without-script" }, async ({ rest, owner, join, visit }) => {
-  await api(rest);
+test("form input survives being logged out and logging in again", { tag: "@also-without-script" }, async ({ rest, owner, join, visit }) => {
+  await createApiProject(rest);
   const ana = await join({ name: "Ana" });
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
-  const { id } = await rest.post("/requests", deploy());
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  const { id } = await rest.post("/requests", deployRequest());
   const logIn = async (page: Page, email: string) => {
     await field(page, "Email address").fill(email);
     await page.getByLabel("Password").fill(OWNER.password);
@@ -194,7 +194,7 @@ test("who is logged out while writing comes back to what they wrote", { tag: "@a
 
   await visit(owner, "/approval-policies/new");
   await field(owner, "Name").fill("Nights");
-  await unfold(owner, "Environments, labels, days and hours");
+  await expandSections(owner, "Environments, labels, days and hours");
   await choices(owner, "Weekdays").getByRole("checkbox", { name: /^Sat/ }).check();
   await owner.request.delete("/api/v1/session");
   await owner.getByRole("button", { name: "Create policy" }).click();
@@ -203,12 +203,12 @@ test("who is logged out while writing comes back to what they wrote", { tag: "@a
   await expect(choices(owner, "Weekdays").getByRole("checkbox", { name: /^Sat/ })).toBeChecked();
 });
 
-test("Enter on a check box decides nothing, and the outcome of a decision gets the focus", { tag: "@also-without-script" }, async ({ rest, join, visit }) => {
-  await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+test("Enter on a checkbox doesn't submit a decision, and a decision's result gets focus", { tag: "@also-without-script" }, async ({ rest, join, visit }) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
-  const older = await rest.post("/requests", deploy());
-  await rest.post("/requests", deploy({ reason: "Fix checkout, really" }));
+  const older = await rest.post("/requests", deployRequest());
+  await rest.post("/requests", deployRequest({ reason: "Fix checkout, really" }));
   await visit(bo, `/approvals/${older.id}`);
   const confirmation = card(bo, "Your review").getByRole("checkbox");
   await confirmation.check();
@@ -220,8 +220,8 @@ test("Enter on a check box decides nothing, and the outcome of a decision gets t
   expect((await rest.get(`/requests/${older.id}`)).state).toBe("rejected");
 });
 
-test("a project keeps its fields", async ({ rest, owner, visit, axe }) => {
-  await api(rest);
+test("the project form keeps its fields after a validation error", async ({ rest, owner, visit, axe }) => {
+  await createApiProject(rest);
   await visit(owner, "/settings/projects/new");
   await field(owner, "Name").fill("The other API");
   await field(owner, "Slug").fill("api");

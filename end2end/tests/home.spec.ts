@@ -1,19 +1,19 @@
-// The first page: the steps of a new organization, and what needs the reader.
+// The home page: onboarding steps, and the requests that need the user's action.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { card, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { card, main } from "../support/locators";
 
-test("the steps are ticked off until the first approval, and then it shows what needs people", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
+test("the home page shows onboarding steps until the first approval, and lists requests that need action", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
   await visit(owner, "/");
   const steps = card(owner, "Set up your first approval policy");
   await expect(steps).toContainText("0 of 5 steps done");
   await expect(steps.getByRole("link", { name: "Add project" })).toBeVisible();
   await axe(owner);
 
-  await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
-  const { id, number } = await rest.post("/requests", deploy());
+  const { id, number } = await rest.post("/requests", deployRequest());
   await visit(owner, "/");
   await expect(steps).toContainText("4 of 5 steps done");
   await expect(card(owner, "My requests")).toContainText(`#${number}`);
@@ -35,16 +35,16 @@ test("the steps are ticked off until the first approval, and then it shows what 
   await expect(card(owner, "My requests").getByRole("listitem")).toContainText("Approved");
 });
 
-test("it shows how the last days went to people who can see insights", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+test("the home page shows recent statistics to members who can see insights", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
-  const { id, number } = await rest.post("/requests", deploy());
+  const { id, number } = await rest.post("/requests", deployRequest());
   expect((await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve" } })).status()).toBe(201);
 
   const figures = card(owner, "Last 7 days");
   const decided = figures.getByRole("link", { name: /^Requests decided\s*1\s*1 more/ });
-  // A worker counts the decision.
+  // A background worker updates the statistics, so retry until they include the decision.
   await expect(async () => {
     await visit(owner, "/");
     await expect(decided).toBeVisible({ timeout: 500 });

@@ -1,12 +1,12 @@
-// Insights as a person who looks after approvals uses them.
+// The insights page.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { main } from "../support/locators";
 
-test("a decision counts within seconds, and each figure leads to its requests", async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
-  const { id, number } = await rest.post("/requests", deploy());
+test("a decision is counted within seconds, and each statistic links to its requests", async ({ rest, owner, join, visit, axe }) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  const { id, number } = await rest.post("/requests", deployRequest());
   const bo = await join({ name: "Bo" });
   expect((await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve" } })).status()).toBe(201);
 

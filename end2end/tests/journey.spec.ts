@@ -1,13 +1,13 @@
-// The main job, from a policy to the audit log: asked for, gated, approved in browsers, executed once.
+// The main workflow: create a policy, open a request, approve it, run it once and check the audit log.
 import { expect, test } from "../fixtures";
-import { api, deploy, groups } from "../support/acme";
-import { bindLater, protects, unfold } from "../support/editor";
-import { ask, choices, expectNotice, field, main } from "../support/parts";
+import { createApiProject, deployRequest, createTeamsAndRole } from "../support/acme";
+import { bindLater, actionsSelect, expandSections } from "../support/editor";
+import { openDialog, choices, expectNotice, field, main } from "../support/locators";
 import { Rest } from "../support/rest";
 
-test("an action is asked for, gated, approved by two people, executed once, and audited", { tag: "@also-without-script" }, async ({ server, rest, owner, join, visit, islands, axe }) => {
-  await api(rest);
-  await groups(rest);
+test("an action is requested, approved by two people, run once and audited", { tag: "@also-without-script" }, async ({ server, rest, owner, join, visit, waitForHydration, axe }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   await rest.post("/org-roles", { name: "developer", permissions: ["requests.open", "requests.review", "tokens.manage"] });
   const rosa = await join({ name: "Rosa", teams: ["SRE", "platform"], orgRoles: ["developer", "tech-lead"] });
   const bo = await join({ name: "Bo", teams: ["platform"] });
@@ -18,9 +18,9 @@ test("an action is asked for, gated, approved by two people, executed once, and 
     await field(owner, "Name").fill("Production Deploy Approval");
     await field(owner, "Description").fill("Two people from two teams look at what goes to production.");
     await bindLater(owner, /^Environment/);
-    await protects(owner).selectOption("Deployments");
+    await actionsSelect(owner).selectOption("Deployments");
     await field(owner, "Approvals").fill("2");
-    await unfold(owner, "Who can approve");
+    await expandSections(owner, "Who can approve");
     await field(owner, "Different teams").fill("2");
     await choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ }).check();
     await choices(owner, "One person from each role").getByRole("checkbox", { name: /^tech-lead/ }).check();
@@ -42,7 +42,7 @@ test("an action is asked for, gated, approved by two people, executed once, and 
   const payload = { mediaType: "application/yaml", text: "image: api:1.4.2", before: "image: api:1.4.1" };
 
   const request = await test.step("a token opens a request", async () => {
-    const answer = await pipeline.call("POST", "/requests", deploy({ payload }));
+    const answer = await pipeline.call("POST", "/requests", deployRequest({ payload }));
     expect(answer.status).toBe(201);
     expect(answer.body).toMatchObject({
       action: "release.deploy",
@@ -59,7 +59,7 @@ test("an action is asked for, gated, approved by two people, executed once, and 
   });
   const address = `/approvals/${request.id}`;
 
-  await test.step("the requester sees why she may not approve", async () => {
+  await test.step("the requester sees why she can't approve", async () => {
     await visit(rosa, "/approvals?view=mine");
     await expect(rosa.getByRole("listitem").filter({ hasText: "api / production" })).toContainText("Your request");
     await visit(rosa, address);
@@ -78,7 +78,7 @@ test("an action is asked for, gated, approved by two people, executed once, and 
     const waiting = bo.getByRole("listitem").filter({ hasText: "Deploy api / production" });
     await expect(waiting).toContainText("Fix checkout");
     await waiting.getByRole("link").click();
-    await islands(bo);
+    await waitForHydration(bo);
     await expect(main(bo)).toContainText("Fix checkout");
     await expect(main(bo)).toContainText("image: api:1.4.1");
     await expect(main(bo)).toContainText("image: api:1.4.2");
@@ -107,27 +107,27 @@ test("an action is asked for, gated, approved by two people, executed once, and 
     await expect(row).toContainText("Approved");
   });
 
-  await test.step("the claim needs the payload that was approved, and happens once", async () => {
+  await test.step("the claim needs the approved payload and succeeds only once", async () => {
     const claim = (digest: string) => pipeline.call("POST", `/requests/${request.id}/claim`, { payloadDigest: digest });
     const changed = await claim(`sha256:${"0".repeat(64)}`);
     expect(changed.status).toBe(422);
     expect(changed.body).toMatchObject({ detail: "policy violations", violations: [{ code: "payload-mismatch" }] });
-    const taken = await claim(request.payload.digest);
-    expect(taken.status).toBe(200);
+    const claimed = await claim(request.payload.digest);
+    expect(claimed.status).toBe(200);
     const again = await claim(request.payload.digest);
     expect(again.status).toBe(409);
     await visit(rosa, address);
     await expect(main(rosa)).toContainText("Rosa started this and hasn't reported a result yet.");
-    const body = { claimId: taken.body.claimId, status: "succeeded", detail: "Rolled out to 12 pods." };
+    const body = { claimId: claimed.body.claimId, status: "succeeded", detail: "Rolled out to 12 pods." };
     expect((await pipeline.call("POST", `/requests/${request.id}/result`, body)).status).toBe(200);
     await visit(rosa, address);
     await expect(main(rosa)).toContainText("Rosa ran this.");
     await expect(main(rosa)).toContainText("Rolled out to 12 pods.");
   });
 
-  await test.step("the audit tells of each step, in order", async () => {
+  await test.step("the audit log lists each step in order", async () => {
     await visit(owner, "/audit");
-    const told = await main(owner).getByRole("listitem").allInnerTexts();
+    const entries = await main(owner).getByRole("listitem").allInnerTexts();
     const steps = [
       /created the policy/,
       /bound the policy to .*production/,
@@ -140,17 +140,17 @@ test("an action is asked for, gated, approved by two people, executed once, and 
       /Rosa \(token pipeline\) started running the request/,
       /Rosa \(token pipeline\) reported success[^]*Rolled out to 12 pods\./,
     ];
-    const places = steps.map((step) => told.findIndex((text) => step.test(text)));
-    expect(places, told.join("\n\n")).not.toContain(-1);
-    // The newest stands first.
-    expect(places).toEqual([...places].sort((one, other) => other - one));
+    const positions = steps.map((step) => entries.findIndex((text) => step.test(text)));
+    expect(positions, entries.join("\n\n")).not.toContain(-1);
+    // The newest event comes first.
+    expect(positions).toEqual([...positions].sort((one, other) => other - one));
     await axe(owner);
   });
 });
 
-test("what no policy gates is approved at once, and a binding that only observes blocks nothing", async ({ rest, owner, visit }) => {
-  await api(rest);
-  await groups(rest);
+test("a request without an enforced policy is approved at once, and test mode blocks nothing", async ({ rest, owner, visit }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   const policy = await rest.post("/approval-policies", { name: "Trial", scope: "environment", quorum: { minApprovals: 2 } });
   await visit(owner, `/approval-policies/${policy.id}`);
   await owner.getByRole("combobox", { name: "Environment" }).selectOption({ label: "api / production" });
@@ -166,7 +166,7 @@ test("what no policy gates is approved at once, and a binding that only observes
   await expectNotice(owner, "needed no approval: no policy applies.");
   await expect(main(owner)).toContainText("Would have required approval.");
 
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Cancel request…" }), /^Cancel request #\d+\?$/);
+  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Cancel request…" }), /^Cancel request #\d+\?$/);
   await dialog.getByRole("button", { name: /^Cancel request #/ }).click();
   await expectNotice(owner, "is cancelled.");
 });

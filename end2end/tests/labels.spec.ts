@@ -1,11 +1,11 @@
-// One policy for everything with a label, also for what gets the label later.
+// Policies that match environments by label.
 import { expect, test } from "../fixtures";
-import { api, deploy } from "../support/acme";
-import { place, unfold } from "../support/editor";
-import { card, expectError, expectNotice, field } from "../support/parts";
+import { createApiProject, deployRequest } from "../support/acme";
+import { bindingSelect, expandSections } from "../support/editor";
+import { card, expectError, expectNotice, field } from "../support/locators";
 
-test("a policy covers what has a label, and what gets it later", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe }) => {
-  const { production, staging } = await api(rest);
+test("a policy covers labelled environments, including those labelled later", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe }) => {
+  const { production, staging } = await createApiProject(rest);
   await visit(owner, `/settings/environments/${production}`);
   await field(owner, "Labels").fill("critical");
   await owner.getByRole("button", { name: "Save environment" }).click();
@@ -19,8 +19,8 @@ test("a policy covers what has a label, and what gets it later", { tag: "@also-w
   await expect(card(owner, "About")).toContainText("team: payments, tier: critical");
 
   await visit(owner, "/approval-policies/new");
-  await place(owner).selectOption("organization");
-  await unfold(owner, "Environments, labels, days and hours");
+  await bindingSelect(owner).selectOption("organization");
+  await expandSections(owner, "Environments, labels, days and hours");
   await field(owner, "Labels").fill("tier: critical, high");
   await field(owner, "Name").fill("Critical systems");
   await axe(owner);
@@ -28,9 +28,9 @@ test("a policy covers what has a label, and what gets it later", { tag: "@also-w
   await expectNotice(owner, "Policy created.");
   await expect(card(owner, "Summary")).toContainText("Where tier is critical or high");
 
-  const toStaging = deploy({ target: { project: "api", environment: "staging" } });
-  expect((await rest.post("/requests", deploy())).state).toBe("pending");
+  const toStaging = deployRequest({ target: { project: "api", environment: "staging" } });
+  expect((await rest.post("/requests", deployRequest())).state).toBe("pending");
   expect((await rest.post("/requests", toStaging)).state).toBe("approved");
-  await rest.done("PUT", `/environments/${staging}`, { name: "staging", labels: { tier: "high" } });
+  await rest.callOk("PUT", `/environments/${staging}`, { name: "staging", labels: { tier: "high" } });
   expect((await rest.post("/requests", toStaging)).state).toBe("pending");
 });

@@ -1,81 +1,80 @@
-// What members are told: in the bell, on its page, and as they chose.
+// In-app notifications: the bell menu, the notifications page and preferences.
 import type { Locator, Page } from "@playwright/test";
-import { expect, test, type Newcomer } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { card, expectNotice, main } from "../support/parts";
+import { expect, test, type Invitee } from "../fixtures";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { card, expectNotice, main } from "../support/locators";
 import type { Rest } from "../support/rest";
 
-const BO: Newcomer = { name: "Bo" };
-const CY: Newcomer = { name: "Cy" };
+const BO: Invitee = { name: "Bo" };
+const CY: Invitee = { name: "Cy" };
 
-async function gated(rest: Rest) {
-  await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+async function createProtectedProject(rest: Rest) {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
 }
 
-const opened = (rest: Rest): Promise<{ id: string; number: number }> => rest.post("/requests", deploy());
+const openRequest = (rest: Rest): Promise<{ id: string; number: number }> => rest.post("/requests", deployRequest());
 
-const lines = (page: Page): Locator => main(page).getByRole("listitem").filter({ has: page.getByRole("link") });
+const notificationRows = (page: Page): Locator => main(page).getByRole("listitem").filter({ has: page.getByRole("link") });
 
-/** Opens the bell's menu. */
-async function ring(page: Page, name: string): Promise<Locator> {
+async function openBellMenu(page: Page, name: string): Promise<Locator> {
   await page.getByRole("banner").getByRole("button", { name }).click();
   const menu = page.getByRole("group", { name });
   await expect(menu).toBeVisible();
   return menu;
 }
 
-test("who can approve is told, and what somebody else decided is handled", async ({ rest, owner, join, visit, axe }) => {
+test("approvers are notified, and their notification is resolved when someone else decides", async ({ rest, owner, join, visit, axe }) => {
   const bo = await join(BO);
   await visit(bo, "/notifications");
   await expect(main(bo)).toContainText("No notifications yet");
   await axe(bo);
 
-  await gated(rest);
+  await createProtectedProject(rest);
   const cy = await join(CY);
-  const { id, number } = await opened(rest);
+  const { id, number } = await openRequest(rest);
   await visit(bo, "/approvals");
-  const menu = await ring(bo, "Notifications, 1 unread");
+  const menu = await openBellMenu(bo, "Notifications, 1 unread");
   await axe(bo);
   await expect(menu).toContainText(`#${number} Deploy`);
   await menu.getByRole("link", { name: /requested your approval/ }).click();
   await expect(bo).toHaveURL(`/approvals/${id}`);
-  // Opening the request's page was reading it.
+  // Opening the request marked the notification as read.
   await expect(bo.getByRole("banner").getByRole("button", { name: "Notifications", exact: true })).toBeVisible();
 
   await bo.getByRole("button", { name: "Approve", exact: true }).click();
   await expectNotice(bo, `You approved #${number}`);
   await visit(cy, "/notifications");
-  await expect(lines(cy)).toHaveCount(1);
-  await expect(lines(cy).first()).toContainText("Approved by Bo. No action needed");
-  await expect(lines(cy).first()).toContainText("Approved");
+  await expect(notificationRows(cy)).toHaveCount(1);
+  await expect(notificationRows(cy).first()).toContainText("Approved by Bo. No action needed");
+  await expect(notificationRows(cy).first()).toContainText("Approved");
   await expect(main(cy)).not.toContainText("Mark all as read");
 
   await visit(owner, "/notifications");
-  await expect(lines(owner).first()).toContainText("Your request is approved");
+  await expect(notificationRows(owner).first()).toContainText("Your request is approved");
   await axe(owner);
 });
 
 test("notifications are marked as read one by one or all at once", async ({ rest, join, visit, axe }) => {
-  await gated(rest);
+  await createProtectedProject(rest);
   const bo = await join(BO);
-  const requests = [await opened(rest), await opened(rest), await opened(rest)];
+  const requests = [await openRequest(rest), await openRequest(rest), await openRequest(rest)];
   await visit(bo, "/notifications?unread=true");
-  await expect(lines(bo)).toHaveCount(3);
-  await expect(lines(bo).getByText("Unread", { exact: true })).toHaveCount(3);
+  await expect(notificationRows(bo)).toHaveCount(3);
+  await expect(notificationRows(bo).getByText("Unread", { exact: true })).toHaveCount(3);
   await axe(bo);
   await bo.getByRole("button", { name: new RegExp(`Mark as read: .*#${requests[0]?.number} `) }).click();
-  await expect(lines(bo)).toHaveCount(2);
+  await expect(notificationRows(bo)).toHaveCount(2);
   await expect(bo).toHaveURL("/notifications?unread=true");
   await bo.getByRole("button", { name: "Mark all as read" }).click();
   await expectNotice(bo, "Notifications marked as read.");
   await expect(main(bo)).toContainText("You're up to date");
   await main(bo).getByRole("link", { name: "All notifications" }).click();
-  await expect(lines(bo)).toHaveCount(3);
+  await expect(notificationRows(bo)).toHaveCount(3);
 });
 
-test("one chooses what to be told", async ({ rest, join, visit, axe }) => {
-  await gated(rest);
+test("a member can turn off a kind of notification", async ({ rest, join, visit, axe }) => {
+  await createProtectedProject(rest);
   const bo = await join(BO);
   await visit(bo, "/account");
   const choice = card(bo, "Notifications").getByRole("checkbox", { name: /A request needs my approval/ });
@@ -85,9 +84,9 @@ test("one chooses what to be told", async ({ rest, join, visit, axe }) => {
   await expectNotice(bo, "Notification settings saved.");
   await expect(choice).not.toBeChecked();
   await axe(bo);
-  await opened(rest);
+  await openRequest(rest);
   await visit(bo, "/notifications");
-  await expect(lines(bo)).toHaveCount(0);
+  await expect(notificationRows(bo)).toHaveCount(0);
 });
 
 test("the largest count leaves the bell and the next icon in view", async ({ owner, visit }) => {
@@ -97,12 +96,12 @@ test("the largest count leaves the bell and the next icon in view", async ({ own
     const count = bell.querySelector(".bell-count .count")!;
     count.textContent = "99+";
     const badge = count.getBoundingClientRect();
-    const share = (icon: DOMRect) => {
+    const overlapRatio = (icon: DOMRect) => {
       const width = Math.min(badge.right, icon.right) - Math.max(badge.left, icon.left);
       const height = Math.min(badge.bottom, icon.bottom) - Math.max(badge.top, icon.top);
       return (Math.max(width, 0) * Math.max(height, 0)) / (icon.width * icon.height);
     };
-    const [own, next] = [bell, bell.nextElementSibling!].map((part) => share(part.querySelector("svg")!.getBoundingClientRect()));
+    const [own, next] = [bell, bell.nextElementSibling!].map((part) => overlapRatio(part.querySelector("svg")!.getBoundingClientRect()));
     return { own, next };
   });
   expect(covered.own).toBeLessThan(0.15);

@@ -1,4 +1,4 @@
-// Every page of the demo organization, as those see it who use it.
+// Checks every page of the demo organization for structure, accessibility and overflow.
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { expect, signIn, test as base } from "../fixtures";
@@ -6,12 +6,11 @@ import { expect, signIn, test as base } from "../fixtures";
 const test = base.extend({ server: async ({ demo }, use) => use(demo) });
 
 const PHONE = { width: 390, height: 844 };
-/** The id of nothing. */
-const NOTHING = "0193a5f0-0000-7000-8000-000000000000";
+const UNKNOWN_ID = "0193a5f0-0000-7000-8000-000000000000";
 const STATES = ["pending", "approved", "executing", "succeeded", "failed", "rejected", "cancelled", "expired"];
 
-/** Pages of those who are not signed in, and those that are there only once; other files look at them. */
-const OUTSIDE = [
+/** Routes that this file skips: signed-out and single-use pages, which other files test. */
+const ROUTES_TESTED_ELSEWHERE = [
   "/",
   "/login",
   "/login/forgot-password",
@@ -23,19 +22,19 @@ const OUTSIDE = [
   "/invitations/:secret",
 ];
 
-/** One thing of a kind, as REST tells of it. */
-interface Thing {
+/** An item of any REST list. */
+interface ListItem {
   id: string;
   project: { id: string };
   cluster?: { id: string };
   version: number;
 }
 
-/** The addresses of an area of the site: its lists, and one thing of each kind and state. */
+/** Returns the paths for each area of the site: its lists, and one item of each kind and state. */
 const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
   requests: async (page) => {
-    const of = async (state: string) => (await some(page, `/requests?status=${state}&limit=1`))[0]?.id;
-    const requests = (await Promise.all(STATES.map(of))).filter(Boolean);
+    const firstIdInState = async (state: string) => (await listItems(page, `/requests?status=${state}&limit=1`))[0]?.id;
+    const requests = (await Promise.all(STATES.map(firstIdInState))).filter(Boolean);
     expect(requests, "one request in each state").toHaveLength(STATES.length);
     return [
       "/",
@@ -57,7 +56,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/notifications/alerts",
       "/break-glass",
       "/break-glass/start",
-      ...(await some(page, "/break-glass-sessions")).map((session) => `/break-glass/${session.id}`),
+      ...(await listItems(page, "/break-glass-sessions")).map((session) => `/break-glass/${session.id}`),
       "/audit",
       "/audit?kind=request.rejected",
       "/insights",
@@ -69,10 +68,10 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
     ];
   },
   "policies and resources": async (page) => {
-    const policies = await some(page, "/approval-policies");
-    const environment = (await some(page, "/environments")).find((one) => one.cluster);
+    const policies = await listItems(page, "/approval-policies");
+    const environment = (await listItems(page, "/environments")).find((one) => one.cluster);
     const organization = await (await page.request.get("/api/v1/organization")).json();
-    const [request] = await some(page, "/requests?limit=1");
+    const [request] = await listItems(page, "/requests?limit=1");
     const changed = policies.reduce((most, one) => (one.version > most.version ? one : most));
     return [
       "/approval-policies",
@@ -98,7 +97,7 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
   },
   settings: async (page) => {
     const lists = ["members", "teams", "org-roles", "projects", "clusters", "environments"];
-    const things = await Promise.all(lists.map(async (list) => `/settings/${list}/${(await some(page, `/${list}?limit=1`))[0]?.id}`));
+    const detailPaths = await Promise.all(lists.map(async (list) => `/settings/${list}/${(await listItems(page, `/${list}?limit=1`))[0]?.id}`));
     const forms = ["teams", "org-roles", "projects", "clusters", "tokens", "service-accounts", "webhooks"].map((list) => `/settings/${list}/new`);
     return [
       "/account",
@@ -108,12 +107,12 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
       "/settings/actions/release.deploy",
       "/settings/new-action",
       ...["tokens", "service-accounts", "webhooks", "email", "organization"].map((list) => `/settings/${list}`),
-      ...things,
-      `${things[0]}/deactivate`,
+      ...detailPaths,
+      `${detailPaths[0]}/deactivate`,
       ...forms,
       "/settings/webhooks/new?preset=security",
-      ...(await webhook(page)),
-      await serviceAccount(page),
+      ...(await createWebhookPaths(page)),
+      await createServiceAccountPath(page),
       "/settings/service-accounts/ids",
     ];
   },
@@ -124,43 +123,43 @@ const AREAS: Record<string, (page: Page) => Promise<string[]>> = {
   },
 };
 
-async function some(page: Page, path: string): Promise<Thing[]> {
+async function listItems(page: Page, path: string): Promise<ListItem[]> {
   return (await (await page.request.get(`/api/v1${path}`)).json()).items;
 }
 
-/** A webhook whose receiver is down, and what became of a test; those who may make none find these addresses closed. */
-async function webhook(page: Page): Promise<string[]> {
+/** Creates an unreachable webhook and a test delivery, and returns their paths. Without permission, uses an unknown id. */
+async function createWebhookPaths(page: Page): Promise<string[]> {
   const data = { name: "Nobody listens", url: "http://127.0.0.1:9/", events: ["*"] };
   const made = await page.request.post("/api/v1/webhooks", { data });
-  const id = made.ok() ? (await made.json()).webhook.id : NOTHING;
+  const id = made.ok() ? (await made.json()).webhook.id : UNKNOWN_ID;
   const sent = await page.request.post(`/api/v1/webhooks/${id}/test`);
-  const delivery = sent.ok() ? (await sent.json()).id : NOTHING;
+  const delivery = sent.ok() ? (await sent.json()).id : UNKNOWN_ID;
   return ["", "?state=dead", `/deliveries/${delivery}`].map((rest) => `/settings/webhooks/${id}${rest}`);
 }
 
-/** A service account with a token and a trusted pipeline. */
-async function serviceAccount(page: Page): Promise<string> {
+/** Creates a service account with a token and a trusted pipeline, and returns its path. */
+async function createServiceAccountPath(page: Page): Promise<string> {
   const data = { name: `Deployments ${Date.now()}`, scopes: ["requests.open"] };
   const made = await page.request.post("/api/v1/service-accounts", { data });
-  const id = made.ok() ? (await made.json()).id : NOTHING;
+  const id = made.ok() ? (await made.json()).id : UNKNOWN_ID;
   await page.request.post(`/api/v1/service-accounts/${id}/tokens`, { data: { name: "runner" } });
   await page.request.post(`/api/v1/service-accounts/${id}/pipelines`, { data: { host: "github", repository: "acme/shop" } });
   return `/settings/service-accounts/${id}`;
 }
 
 const signInAs = (page: Page, person: string) => signIn(page, { email: `${person}@northwind.example`, password: "northwind-demo" });
-const beyondTheEdge = (page: Page) => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+const horizontalOverflow = (page: Page) => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
 
-/** An HTML document has a title and one `h1`. */
+/** Expects a title and exactly one `h1`. */
 function expectHeadings(path: string, html: string) {
   expect.soft(html, `${path}: its title`).toMatch(/<title>[^<]+<\/title>/);
   expect.soft(html.match(/<h1[\s>]/g), `${path}: one h1`).toHaveLength(1);
 }
 
 for (const [area, addresses] of Object.entries(AREAS)) {
-  test(`${area}: every page is whole, sound and narrow enough`, async ({ page, another, visit, axe }) => {
+  test(`${area}: every page has a title and heading, is accessible and fits a phone`, async ({ page, newPage, visit, axe }) => {
     test.slow();
-    const scriptless = await another({ javaScriptEnabled: false, viewport: PHONE });
+    const scriptless = await newPage({ javaScriptEnabled: false, viewport: PHONE });
     for (const one of [page, scriptless]) await signInAs(one, "olivia");
     for (const path of await addresses(page)) {
       await test.step(path, async () => {
@@ -168,8 +167,8 @@ for (const [area, addresses] of Object.entries(AREAS)) {
         await visit(page, path);
         await expect.soft(page.getByRole("heading", { level: 1 }), `${path}: one h1`).toHaveCount(1);
         expect.soft(await page.title(), `${path}: its title`).not.toBe("");
-        expect.soft(await beyondTheEdge(page), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
-        // What sticks to the bottom of the screen covers nothing on a screen as high as the page.
+        expect.soft(await horizontalOverflow(page), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
+        // Make the viewport as tall as the page, so that sticky bottom bars cover nothing.
         await page.setViewportSize({ ...PHONE, height: Math.max(PHONE.height, await page.evaluate(() => document.documentElement.scrollHeight)) });
         await axe(page);
 
@@ -178,18 +177,18 @@ for (const [area, addresses] of Object.entries(AREAS)) {
         if (!differs) return;
         expect((await scriptless.goto(path))?.status(), `${path} without JavaScript`).toBe(200);
         await expect.soft(scriptless.getByRole("heading", { level: 1 }), `${path} without JavaScript: one h1`).toHaveCount(1);
-        expect.soft(await beyondTheEdge(scriptless), `${path} without JavaScript: pixels beyond the right edge`).toBeLessThanOrEqual(0);
+        expect.soft(await horizontalOverflow(scriptless), `${path} without JavaScript: pixels beyond the right edge`).toBeLessThanOrEqual(0);
       });
     }
   });
 }
 
-// The owner sees the most. What others see differs in what they are refused, and in what they can decide.
+// The owner sees the most. Other members differ only in which pages are forbidden and which requests they can decide.
 for (const person of ["priya", "ruth"]) {
-  test(`${person} finds every page whole, or is refused on one that is`, async ({ page, visit, axe }) => {
+  test(`${person} gets a well-formed page or a well-formed 403 for every path`, async ({ page, visit, axe }) => {
     test.slow();
     await signInAs(page, person);
-    /** One page for each reason. */
+    /** One path for each distinct 403 page. */
     const refused = new Map<string, string>();
     const decidable: string[] = [];
     for (const path of (await Promise.all(Object.values(AREAS).map((addresses) => addresses(page)))).flat()) {
@@ -203,25 +202,25 @@ for (const person of ["priya", "ruth"]) {
     await page.setViewportSize(PHONE);
     for (const path of decidable) {
       await visit(page, path);
-      expect.soft(await beyondTheEdge(page), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
+      expect.soft(await horizontalOverflow(page), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
     }
     expect(refused.size).toBeGreaterThan(0);
     for (const path of refused.values()) {
       await page.goto(path);
-      expect.soft(await beyondTheEdge(page), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
+      expect.soft(await horizontalOverflow(page), `${path}: pixels beyond the right edge`).toBeLessThanOrEqual(0);
       await axe(page);
     }
   });
 }
 
-test("the areas above leave out no page of the site map", async ({ page }) => {
+test("the areas above cover every route", async ({ page }) => {
   await signInAs(page, "olivia");
   const visited = (await Promise.all(Object.values(AREAS).map((addresses) => addresses(page)))).flat();
   const routes = [...readFileSync("../app/src/routes.rs", "utf8").matchAll(/path!\("(.*?)"\)/g)].map(([, path]) => path ?? "");
   expect(routes.length).toBeGreaterThan(10);
   const missing = routes.filter((route) => {
     const address = new RegExp(`^${route.replace(/:\w+/g, "[^/?]+")}(\\?.*)?$`);
-    return !OUTSIDE.includes(route) && !visited.some((path) => address.test(path));
+    return !ROUTES_TESTED_ELSEWHERE.includes(route) && !visited.some((path) => address.test(path));
   });
   expect(missing).toEqual([]);
 });
@@ -233,25 +232,25 @@ test("the demo's logins are one click away", async ({ page, visit, axe }) => {
   await expect(page).toHaveURL("/");
 });
 
-test("on a large screen the pages are as sound", async ({ page, visit, axe }) => {
+test("pages are accessible and don't overflow on a large screen", async ({ page, visit, axe }) => {
   await signInAs(page, "olivia");
   await page.setViewportSize({ width: 1440, height: 900 });
-  const [request] = await some(page, "/requests?status=pending&limit=1");
+  const [request] = await listItems(page, "/requests?status=pending&limit=1");
   for (const path of ["/approvals?view=pending", `/approvals/${request?.id}`, "/approval-policies", "/audit", "/settings/members"]) {
     await visit(page, path);
-    expect(await beyondTheEdge(page), path).toBeLessThanOrEqual(0);
+    expect(await horizontalOverflow(page), path).toBeLessThanOrEqual(0);
     await axe(page);
   }
 });
 
-test("the interface for machines is described on a page of its own, which can be narrowed", async ({ page, another, axe }) => {
+test("the API reference is accessible and can be filtered", async ({ page, newPage, axe }) => {
   expect((await page.goto("/api/docs"))?.status()).toBe(200);
   await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
   await axe(page);
   const operations = page.locator(".operation:visible");
   const all = await operations.count();
   const find = page.getByRole("searchbox", { name: "Find operations" });
-  const scriptless = await another({ javaScriptEnabled: false });
+  const scriptless = await newPage({ javaScriptEnabled: false });
   await scriptless.goto("/api/docs");
   await expect(scriptless.getByRole("heading", { level: 1 })).toBeVisible();
   await expect(scriptless.getByRole("searchbox", { name: "Find operations" })).toBeHidden();
@@ -259,7 +258,7 @@ test("the interface for machines is described on a page of its own, which can be
   await expect(operations).toHaveCount(1);
   await expect(page.getByRole("status")).toHaveText(`1 of ${all} operations`);
   await axe(page);
-  // The name of the group counts, too.
+  // The filter also matches group names.
   await find.fill("put notifications email turn");
   await expect(operations).toHaveCount(1);
   await expect(operations).toContainText("/notification-preferences");
@@ -269,13 +268,13 @@ test("the interface for machines is described on a page of its own, which can be
   await axe(page);
   await find.fill("post /requests/{id}/claim");
   await expect(page.getByRole("heading", { level: 2, name: "Schemas" })).toBeVisible();
-  // What is found has an address, and no part of it is cut on a phone.
+  // The filter survives a reload, and nothing is clipped on a phone.
   await page.setViewportSize({ width: 390, height: 844 });
   await page.reload();
   await expect(operations).toHaveCount(1);
   await find.fill("");
   await expect(operations).toHaveCount(all);
-  expect(await beyondTheEdge(page)).toBeLessThanOrEqual(0);
+  expect(await horizontalOverflow(page)).toBeLessThanOrEqual(0);
   const cut = await page.locator("th, td, h3, nav a").evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth + 1).length);
   expect(cut).toBe(0);
 });

@@ -1,12 +1,12 @@
-// Personal data can be erased, and payloads are kept as long as the organization wants.
+// Erasure of personal data, and payload retention.
 import { expect, test } from "../fixtures";
-import { expectNotice, field, main } from "../support/parts";
+import { expectNotice, field, main } from "../support/locators";
 
-test("an owner erases the data of somebody who left", async ({ owner, join, visit, axe }) => {
+test("an owner erases a former member's data", async ({ owner, join, visit, axe }) => {
   await join({ name: "Ana" });
   await visit(owner, "/settings/members");
   await owner.getByRole("link", { name: "Ana" }).click();
-  // Only of members who left.
+  // Only deactivated members can be erased.
   await expect(owner.getByRole("button", { name: "Erase personal data" })).toHaveCount(0);
   await owner.getByRole("link", { name: "Deactivate member…" }).click();
   await owner.getByRole("button", { name: "Deactivate member" }).click();

@@ -1,21 +1,21 @@
-// What may become of a request besides approval.
-import { expect, test, type Newcomer } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { ask, expectError, expectNotice, field, main, reject, unfold } from "../support/parts";
+// Review actions other than approving: reject, request changes, withdraw, comment and cancel.
+import { expect, test, type Invitee } from "../fixtures";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { openDialog, expectError, expectNotice, field, main, reject, expandCard } from "../support/locators";
 import type { Rest } from "../support/rest";
 
-const TWO = { ...ONE_APPROVAL, name: "Two approvals", quorum: { minApprovals: 2 } };
-const BO: Newcomer = { name: "Bo" };
+const TWO_APPROVALS = { ...ONE_APPROVAL, name: "Two approvals", quorum: { minApprovals: 2 } };
+const BO: Invitee = { name: "Bo" };
 
-/** A deployment that waits for a policy; opened by the owner. */
-async function opened(rest: Rest, policy: object): Promise<{ id: string; number: number }> {
-  await api(rest);
-  await gate(rest, policy, { environment: "api/production" });
-  return rest.post("/requests", deploy({ payload: { mediaType: "text/plain", text: "api 1.4.2" } }));
+/** Binds the policy to production and opens a deployment request as the owner. */
+async function openRequest(rest: Rest, policy: object): Promise<{ id: string; number: number }> {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, policy, { environment: "api/production" });
+  return rest.post("/requests", deployRequest({ payload: { mediaType: "text/plain", text: "api 1.4.2" } }));
 }
 
-test("one rejection closes the request, and it can be asked for again", async ({ rest, owner, join, visit }) => {
-  const { id, number } = await opened(rest, TWO);
+test("one rejection closes the request, which can be resubmitted", async ({ rest, owner, join, visit }) => {
+  const { id, number } = await openRequest(rest, TWO_APPROVALS);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
   await reject(bo, "Not on a Friday.");
@@ -34,20 +34,20 @@ test("one rejection closes the request, and it can be asked for again", async ({
   await expect(main(owner).getByRole("link", { name: `#${number}`, exact: true })).toHaveAttribute("href", `/approvals/${id}`);
 });
 
-test("a rejection needs a reason, and a comment that was begun is one", { tag: "@also-without-script" }, async ({ rest, join, visit, hydrated, axe }) => {
-  const { id, number } = await opened(rest, TWO);
+test("a rejection needs a reason, which is prefilled from the comment", { tag: "@also-without-script" }, async ({ rest, join, visit, hydrated, axe }) => {
+  const { id, number } = await openRequest(rest, TWO_APPROVALS);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
-  const question = () => ask(bo, bo.getByRole("button", { name: "Reject…" }), `Reject #${number}?`);
+  const openRejectDialog = () => openDialog(bo, bo.getByRole("button", { name: "Reject…" }), `Reject #${number}?`);
   if (hydrated) {
     await field(bo, "Comment").fill("Not on a Friday.");
-    const dialog = await question();
+    const dialog = await openRejectDialog();
     await expect(field(dialog, "Reason")).toHaveValue("Not on a Friday.");
     await dialog.getByRole("button", { name: "Cancel" }).click();
     await expect(field(bo, "Comment")).toHaveValue("Not on a Friday.");
     await field(bo, "Comment").fill("");
   }
-  const dialog = await question();
+  const dialog = await openRejectDialog();
   await axe(bo);
   await field(dialog, "Reason").fill(" ");
   await dialog.getByRole("button", { name: `Reject #${number}` }).click();
@@ -58,15 +58,15 @@ test("a rejection needs a reason, and a comment that was begun is one", { tag: "
   await expectNotice(bo, `You rejected #${number}. It is closed.`);
 });
 
-test("nothing that was typed is lost on the way to a rejection", { tag: "@also-without-script" }, async ({ rest, join, visit }) => {
-  const { id, number } = await opened(rest, TWO);
+test("typed text is preserved between the comment and the rejection reason", { tag: "@also-without-script" }, async ({ rest, join, visit }) => {
+  const { id, number } = await openRequest(rest, TWO_APPROVALS);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
   const [comment, reason] = [field(bo, "Comment"), field(bo, "Reason")];
   const reject = bo.getByRole("button", { name: `Reject #${number}` });
   await comment.fill("Two replicas are enough.");
-  await ask(bo, bo.getByRole("button", { name: "Reject…" }), `Reject #${number}?`);
-  // Too long. With a script, the comment stands there already.
+  await openDialog(bo, bo.getByRole("button", { name: "Reject…" }), `Reject #${number}?`);
+  // The reason is too long. With JavaScript, the field already contains the comment.
   const long = "Not on a Friday. ".repeat(2000).trim();
   await reason.fill(`${long}\n\n${await reason.inputValue()}`.trim());
   await reject.click();
@@ -82,11 +82,11 @@ test("nothing that was typed is lost on the way to a rejection", { tag: "@also-w
   expect((await rest.get(`/requests/${id}`)).reviews[0].comment).toBe("Two replicas are enough.");
 });
 
-test("who requests changes can still decide, and the requester is told", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
-  const { id, number } = await opened(rest, ONE_APPROVAL);
+test("requesting changes notifies the requester, and the reviewer can still decide", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
+  const { id, number } = await openRequest(rest, ONE_APPROVAL);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
-  const dialog = await ask(bo, bo.getByRole("button", { name: "Reject…" }), `Reject #${number}?`);
+  const dialog = await openDialog(bo, bo.getByRole("button", { name: "Reject…" }), `Reject #${number}?`);
   await field(dialog, "Reason").fill("Use two replicas.");
   await dialog.getByRole("button", { name: "Request changes" }).click();
   await expectNotice(bo, `You requested changes to #${number}.`);
@@ -105,8 +105,8 @@ test("who requests changes can still decide, and the requester is told", { tag: 
   await expect(owner.getByRole("link", { name: "Resubmit with changes" })).toHaveCount(0);
 });
 
-test("an approval can be taken back while the request is pending", async ({ rest, join, visit }) => {
-  const { id, number } = await opened(rest, TWO);
+test("an approval can be withdrawn while the request is pending", async ({ rest, join, visit }) => {
+  const { id, number } = await openRequest(rest, TWO_APPROVALS);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
   await bo.getByRole("button", { name: "Approve", exact: true }).click();
@@ -119,29 +119,29 @@ test("an approval can be taken back while the request is pending", async ({ rest
   await expect(bo.getByRole("button", { name: "Approve", exact: true })).toBeVisible();
 });
 
-test("a comment stands in the timeline and decides nothing", async ({ rest, join, visit }) => {
-  const { id, number } = await opened(rest, ONE_APPROVAL);
+test("a comment appears in the timeline and isn't a decision", async ({ rest, join, visit }) => {
+  const { id, number } = await openRequest(rest, ONE_APPROVAL);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
-  await unfold(bo, "Activity");
+  await expandCard(bo, "Activity");
   await field(bo, "Add a comment").fill("Which build is it?\u202e<script>");
   await bo.getByRole("button", { name: "Add comment" }).click();
   await expectNotice(bo, "Comment added.");
   await expect(main(bo)).toContainText("Which build is it?");
   await expect(main(bo)).toContainText("<script>");
-  // What would turn the line round is made visible.
+  // The right-to-left override character is shown as an escape.
   await expect(main(bo)).not.toContainText("\u202e");
   await expect(main(bo)).toContainText("0 of 1");
 });
 
-test("the requester cancels, and nobody can approve any more", async ({ rest, owner, join, visit, axe }) => {
-  const { id, number } = await opened(rest, ONE_APPROVAL);
+test("after the requester cancels, no one can approve", async ({ rest, owner, join, visit, axe }) => {
+  const { id, number } = await openRequest(rest, ONE_APPROVAL);
   const bo = await join(BO);
   await visit(bo, `/approvals/${id}`);
   await expect(bo.getByRole("button", { name: "Cancel request…" })).toHaveCount(0);
 
   await visit(owner, `/approvals/${id}`);
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Cancel request…" }), `Cancel request #${number}?`);
+  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Cancel request…" }), `Cancel request #${number}?`);
   await axe(owner);
   await dialog.getByRole("button", { name: "Keep request" }).click();
   await expect(dialog).toBeHidden();
@@ -157,16 +157,16 @@ test("the requester cancels, and nobody can approve any more", async ({ rest, ow
   await expect(main(bo)).toContainText("No pending requests");
 });
 
-test("a request whose remaining approval others must give needs nobody else", async ({ rest, join, visit }) => {
+test("a request leaves the inbox of members whose approval can no longer help", async ({ rest, join, visit }) => {
   await rest.post("/teams", { name: "SRE", members: [] });
   const bo = await join(BO);
   const cy = await join({ name: "Cy" });
   const ana = await join({ name: "Ana", teams: ["SRE"] });
-  const { number } = await opened(rest, { ...TWO, quorum: { minApprovals: 2, requiredTeamIds: ["SRE"] } });
-  const waits = (page: typeof bo) => page.getByRole("navigation", { name: "Main" }).getByText("1 needing your approval");
+  const { number } = await openRequest(rest, { ...TWO_APPROVALS, quorum: { minApprovals: 2, requiredTeamIds: ["SRE"] } });
+  const approvalCount = (page: typeof bo) => page.getByRole("navigation", { name: "Main" }).getByText("1 needing your approval");
   await visit(bo, "/approvals");
   await expect(main(bo)).toContainText(`#${number}`);
-  await expect(waits(bo)).toHaveCount(1);
+  await expect(approvalCount(bo)).toHaveCount(1);
   const [request] = (await rest.get("/requests?status=pending")).items;
   expect((await cy.request.post(`/api/v1/requests/${request.id}/reviews`, { data: { verdict: "approve" } })).status()).toBe(201);
   await visit(bo, "/approvals");
@@ -177,10 +177,10 @@ test("a request whose remaining approval others must give needs nobody else", as
   await expect(main(ana)).toContainText(`#${number}`);
 });
 
-test("the inbox is filtered by its address", async ({ rest, owner, join, visit }) => {
-  await opened(rest, ONE_APPROVAL);
+test("inbox filters are reflected in the URL", async ({ rest, owner, join, visit }) => {
+  await openRequest(rest, ONE_APPROVAL);
   await rest.post("/clusters", { slug: "eu-1", name: "Frankfurt" });
-  await gate(rest, { ...ONE_APPROVAL, name: "Commands", scope: "cluster", actions: ["command.execute"] }, { cluster: "eu-1" });
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Commands", scope: "cluster", actions: ["command.execute"] }, { cluster: "eu-1" });
   await rest.post("/requests", { action: "command.execute", target: { cluster: "eu-1" }, reason: "Rotate certificates" });
   const bo = await join(BO);
 
@@ -198,7 +198,7 @@ test("the inbox is filtered by its address", async ({ rest, owner, join, visit }
   await bo.getByRole("searchbox").fill("nothing like it");
   await expect(main(bo)).toContainText("No requests match these filters");
 
-  // What one asked for oneself waits for others.
+  // The user's own requests don't need their approval.
   await visit(owner, "/approvals");
   await expect(main(owner)).toContainText("Nothing needs your approval");
   await visit(owner, "/approvals?view=decided&status=rejected");

@@ -1,12 +1,12 @@
-// The search over everything, and filters that apply at once.
+// Global search, and filters that apply immediately.
 import { expect, test } from "../fixtures";
-import { api, deploy } from "../support/acme";
-import { main } from "../support/parts";
+import { createApiProject, deployRequest } from "../support/acme";
+import { main } from "../support/locators";
 
 test("a search finds requests, people and pages", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
+  await createApiProject(rest);
   await join({ name: "Webster" });
-  const { id, number } = await rest.post("/requests", deploy({ reason: "Retry failed webhooks" }));
+  const { id, number } = await rest.post("/requests", deployRequest({ reason: "Retry failed webhooks" }));
   await visit(owner, "/approvals");
   await expect(owner.getByRole("banner").getByRole("link", { name: "Search" })).toHaveAttribute("href", "/search");
   await visit(owner, "/search?q=web");
@@ -19,9 +19,9 @@ test("a search finds requests, people and pages", { tag: "@also-without-script" 
   await expect(found).toContainText("No results");
 });
 
-test("Ctrl+K searches over any page, and arrows and Enter open what is found", async ({ rest, owner, visit, axe }) => {
-  await api(rest);
-  const { id, number } = await rest.post("/requests", deploy());
+test("Ctrl+K opens the search dialog, and the arrow keys and Enter open a result", async ({ rest, owner, visit, axe }) => {
+  await createApiProject(rest);
+  const { id, number } = await rest.post("/requests", deployRequest());
   await visit(owner, "/approval-policies");
   await owner.keyboard.press("Control+k");
   const dialog = owner.getByRole("dialog", { name: "Search" });
@@ -42,9 +42,9 @@ test("Ctrl+K searches over any page, and arrows and Enter open what is found", a
   await expect(owner).toHaveURL("/simulator");
 });
 
-test("a choice narrows any list at once, and without script with a button", { tag: "@also-without-script" }, async ({ rest, owner, visit, hydrated }) => {
-  await api(rest);
-  await rest.post("/requests", deploy());
+test("a select filters a list immediately, or with a button without JavaScript", { tag: "@also-without-script" }, async ({ rest, owner, visit, hydrated }) => {
+  await createApiProject(rest);
+  await rest.post("/requests", deployRequest());
   for (const [path, name, option, query] of [
     ["/approvals?view=mine", "Type", "release", /type=release/],
     ["/audit", "Resource", { label: "api" }, /resource=project/],
@@ -62,9 +62,9 @@ test("a choice narrows any list at once, and without script with a button", { ta
   }
 });
 
-test("typing narrows a list and keeps the focus, and Back undoes it", async ({ rest, owner, visit }) => {
-  await api(rest);
-  for (const reason of ["Fix checkout", "More room"]) await rest.post("/requests", deploy({ reason }));
+test("typing filters a list and keeps focus, and Back undoes it", async ({ rest, owner, visit }) => {
+  await createApiProject(rest);
+  for (const reason of ["Fix checkout", "More room"]) await rest.post("/requests", deployRequest({ reason }));
   await visit(owner, "/approvals?view=mine");
   const [rows, text] = [main(owner).locator("#inbox > .row"), main(owner).getByRole("searchbox")];
   await expect(rows).toHaveCount(2);
@@ -80,7 +80,7 @@ test("typing narrows a list and keeps the focus, and Back undoes it", async ({ r
   await expect(text).toHaveValue("checkout");
 });
 
-test("filters of members apply as soon as one changes, and can be taken away", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe, hydrated }) => {
+test("member filters apply immediately and can be removed", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe, hydrated }) => {
   await rest.post("/teams", { name: "SRE", members: [] });
   await join({ name: "Bo", teams: ["SRE"] });
   await join({ name: "Cy" });

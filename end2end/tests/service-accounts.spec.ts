@@ -1,14 +1,14 @@
 // Pipelines that act as a service account, and the people who start them.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, groups, ONE_APPROVAL } from "../support/acme";
-import { card, expectNotice, field, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
+import { card, expectNotice, field, main } from "../support/locators";
 import { Rest } from "../support/rest";
 import { OWNER } from "../support/server";
 
-test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-without-script" }, async ({ server, rest, owner, join, visit, axe }) => {
-  await api(rest);
-  await groups(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+test("a pipeline's request belongs to the member who triggered it, who can't approve it", { tag: "@also-without-script" }, async ({ server, rest, owner, join, visit, axe }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
   const ana = await join({ name: "Ana" });
   const bo = await join({ name: "Bo" });
 
@@ -20,7 +20,7 @@ test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-
   await owner.getByRole("button", { name: "Create service account" }).click();
   await expectNotice(owner, "The service account Deployments was created.");
 
-  // A pipeline that needs no secret.
+  // A trusted pipeline needs no secret.
   const trust = owner.locator("details").filter({ hasText: "Trust a pipeline" });
   await field(trust, "Repository").fill("shop");
   await trust.getByRole("button", { name: "Trust pipeline" }).click();
@@ -32,7 +32,7 @@ test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-
   await expect(card(owner, "Trusted pipelines")).toContainText("Jobs at GitHub");
   await expect(card(owner, "Trusted pipelines").getByRole("table")).not.toContainText("outsiders");
 
-  // Another one with a secret.
+  // Another pipeline uses a token.
   await card(owner, "API tokens").locator("summary").click();
   const token = owner.locator("details").filter({ hasText: "New token" });
   await field(token, "Name").fill("old runner");
@@ -43,11 +43,11 @@ test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-
   const secret = (await owner.getByText(/^csn_\w+$/).first().innerText()).trim();
   const pipeline = new Rest(server.url, secret);
 
-  const unknown = await pipeline.call("POST", "/requests", deploy());
+  const unknown = await pipeline.call("POST", "/requests", deployRequest());
   expect(unknown.status).toBe(422);
   expect(unknown.body.violations[0].code).toBe("unknown-trigger");
 
-  const request = await pipeline.post("/requests", deploy({ triggeredBy: "ana@acme.example" }));
+  const request = await pipeline.post("/requests", deployRequest({ triggeredBy: "ana@acme.example" }));
   expect([request.requester.name, request.openedBy.name]).toEqual(["Ana", "Deployments"]);
   await visit(ana, `/approvals/${request.id}`);
   await expect(main(ana)).toContainText("Deployments");
@@ -57,15 +57,15 @@ test("a pipeline asks for whoever started it, who can't approve", { tag: "@also-
   await bo.getByRole("button", { name: "Approve", exact: true }).click();
   await expect(main(bo)).toContainText("Bo approved");
 
-  // People are known by their names at GitHub and GitLab, too.
+  // Members can also be identified by their GitHub or GitLab user name.
   await visit(ana, "/account");
   await field(ana, "GitHub user name").fill("octocat");
   await ana.getByRole("button", { name: "Save names" }).click();
   await expectNotice(ana, "GitHub and GitLab user names saved.");
-  const second = await pipeline.post("/requests", deploy({ triggeredBy: "github:octocat" }));
+  const second = await pipeline.post("/requests", deployRequest({ triggeredBy: "github:octocat" }));
   expect(second.requester.name).toBe("Ana");
 
-  // Its tokens work as long as it's active.
+  // Deactivating the service account disables its tokens.
   await visit(owner, "/settings/service-accounts");
   await axe(owner);
   await owner.getByRole("link", { name: "IDs at GitHub and GitLab" }).click();

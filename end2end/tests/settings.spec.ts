@@ -1,10 +1,10 @@
-// The directory: everything can be made, changed and taken away on its page.
+// Settings pages: creating, editing and deleting directory entries.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, groups, ONE_APPROVAL } from "../support/acme";
-import { ask, choices, expectNotice, field, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
+import { openDialog, choices, expectNotice, field, main } from "../support/locators";
 import { Rest } from "../support/rest";
 
-test("teams", async ({ owner, join, visit, axe }) => {
+test("a team is created, edited and deleted", async ({ owner, join, visit, axe }) => {
   await join({ name: "Ana" });
   await visit(owner, "/settings/teams");
   await axe(owner);
@@ -20,19 +20,19 @@ test("teams", async ({ owner, join, visit, axe }) => {
   await owner.getByRole("button", { name: "Save team" }).click();
   await expectNotice(owner, "Reliability");
   await expect(owner.getByRole("heading", { level: 1 })).toHaveText("Reliability");
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Delete team…" }), "Delete the team Reliability?");
+  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Delete team…" }), "Delete the team Reliability?");
   await dialog.getByRole("button", { name: "Delete team" }).click();
   await expect(main(owner)).toContainText("No teams yet");
 });
 
-test("one of many teams is found, and what is out of sight stays ticked", async ({ rest, owner, visit, axe }) => {
+test("a long team list can be searched, and hidden teams stay checked", async ({ rest, owner, visit, axe }) => {
   for (let number = 1; number <= 20; number++) await rest.post("/teams", { name: `squad ${number}`, members: [] });
   await rest.post("/teams", { name: "Télécom", members: [] });
   await visit(owner, `/settings/members/${(await rest.get("/members")).items[0].id}`);
   const teams = choices(owner, "Teams");
   const search = teams.getByRole("searchbox", { name: "Search teams" });
   await teams.getByRole("checkbox", { name: "squad 7" }).check();
-  // Accents don't count, and neither does the legend.
+  // The search ignores accents and doesn't match the legend.
   await search.fill("te");
   await expect(teams.getByRole("checkbox")).toHaveCount(1);
   await teams.getByRole("checkbox", { name: "Télécom" }).check();
@@ -45,7 +45,7 @@ test("one of many teams is found, and what is out of sight stays ticked", async 
   await expect(teams.getByRole("checkbox", { checked: true })).toHaveCount(2);
 });
 
-test("org roles, and members who hold them", async ({ owner, join, visit, axe }) => {
+test("an org role grants permissions to its members, who can be deactivated and reactivated", async ({ owner, join, visit, axe }) => {
   const ana = await join({ name: "Ana" });
   await visit(owner, "/settings/org-roles");
   await owner.getByRole("link", { name: "New org role" }).click();
@@ -75,24 +75,24 @@ test("org roles, and members who hold them", async ({ owner, join, visit, axe })
   await owner.getByRole("button", { name: "Reactivate member" }).click();
   await expectNotice(owner, "Ana Ruiz is active again.");
 
-  // A role that somebody holds stays.
+  // A role that a member holds can't be deleted.
   await visit(owner, "/settings/org-roles");
   await owner.getByRole("link", { name: "tech-lead" }).click();
-  const question = await ask(owner, owner.getByRole("button", { name: "Delete org role…" }), "Delete the org role tech-lead?");
+  const question = await openDialog(owner, owner.getByRole("button", { name: "Delete org role…" }), "Delete the org role tech-lead?");
   await question.getByRole("button", { name: "Delete org role" }).click();
   await expect(owner.getByRole("alert")).toContainText("The org role wasn't deleted");
 });
 
-test("who makes a policy impossible is told before, and asked", async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
-  await groups(rest);
+test("a change that makes a policy unsatisfiable shows a warning and needs confirmation", async ({ rest, owner, join, visit, axe }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   await join({ name: "Ana", teams: ["SRE"] });
   await join({ name: "Bo" });
-  await gate(rest, { ...ONE_APPROVAL, name: "SRE gate", quorum: { minApprovals: 1, requiredTeamIds: ["SRE"] } }, { environment: "api/production" });
-  const request = await rest.post("/requests", deploy());
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "SRE gate", quorum: { minApprovals: 1, requiredTeamIds: ["SRE"] } }, { environment: "api/production" });
+  const request = await rest.post("/requests", deployRequest());
   const inactive = async () => (await rest.get("/members")).items.filter((one: { active: boolean }) => !one.active).length;
 
-  // Leaving the team makes it impossible, too: the form comes back with its question.
+  // Removing Ana from the team also blocks the policy, so the form asks for confirmation.
   await visit(owner, "/settings/members");
   await owner.getByRole("link", { name: "Ana" }).click();
   await choices(owner, "Teams").getByRole("checkbox", { name: /^SRE/ }).uncheck();
@@ -114,7 +114,7 @@ test("who makes a policy impossible is told before, and asked", async ({ rest, o
   expect(await inactive()).toBe(1);
 });
 
-test("projects, environments and clusters", async ({ owner, visit, axe }) => {
+test("projects, environments and clusters are created and edited", async ({ owner, visit, axe }) => {
   await visit(owner, "/settings/clusters/new");
   await field(owner, "Name").fill("Café & Frankfurt");
   await expect(field(owner, "Slug")).toHaveValue("cafe-frankfurt");
@@ -146,7 +146,7 @@ test("projects, environments and clusters", async ({ owner, visit, axe }) => {
   await expect(owner.getByRole("heading", { level: 1 })).toContainText("prod");
   await axe(owner);
 
-  // A cluster that hosts something stays.
+  // A cluster that hosts an environment can't be deleted.
   await visit(owner, "/settings/clusters");
   await owner.getByRole("link", { name: "Frankfurt" }).click();
   await owner.getByRole("button", { name: "Delete cluster…" }).click();
@@ -155,7 +155,7 @@ test("projects, environments and clusters", async ({ owner, visit, axe }) => {
 });
 
 test("a token's secret is shown once, works, and can be rotated and revoked", { tag: "@also-without-script" }, async ({ server, rest, owner, visit, hydrated, axe }) => {
-  await api(rest);
+  await createApiProject(rest);
   await visit(owner, "/settings/tokens/new");
   await owner.getByRole("button", { name: "Create token" }).click();
   await expect(field(owner, "Name")).toHaveAttribute("aria-invalid", "true");
@@ -179,33 +179,33 @@ test("a token's secret is shown once, works, and can be rotated and revoked", { 
   await visit(owner, "/settings/tokens");
   await expect(owner.getByText(secret)).toHaveCount(0);
 
-  // For a while both secrets are taken.
-  const rotate = await ask(owner, owner.getByRole("button", { name: "Rotate pipeline" }), "Rotate the secret of pipeline?");
+  // Both secrets work during the grace period.
+  const rotate = await openDialog(owner, owner.getByRole("button", { name: "Rotate pipeline" }), "Rotate the secret of pipeline?");
   await axe(owner);
   await rotate.getByRole("button", { name: "Rotate secret" }).click();
   await expectNotice(owner, "The token pipeline was rotated.");
   const second = (await owner.getByText(/^csn_\w+$/).first().innerText()).trim();
   expect(second).not.toBe(secret);
-  for (const taken of [secret, second]) expect((await new Rest(server.url, taken).call("GET", "/requests")).status).toBe(200);
+  for (const validSecret of [secret, second]) expect((await new Rest(server.url, validSecret).call("GET", "/requests")).status).toBe(200);
   await visit(owner, "/settings/tokens");
   await expect(main(owner)).toContainText("Rotated. The previous secret is valid until");
 
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Revoke pipeline" }), "Revoke the token pipeline?");
+  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Revoke pipeline" }), "Revoke the token pipeline?");
   await dialog.getByRole("button", { name: "Revoke token" }).click();
   await expectNotice(owner, "Token revoked.");
   expect((await pipeline.call("GET", "/requests")).status).toBe(401);
 });
 
-test("an invitation can be taken back", async ({ rest, owner, another, visit }) => {
-  await groups(rest);
+test("an invitation can be revoked", async ({ rest, owner, newPage, visit }) => {
+  await createTeamsAndRole(rest);
   const { url } = await rest.post("/invitations", { email: "cy@acme.example", teams: ["SRE"], orgRoles: ["member"] });
   await visit(owner, "/settings/invitations");
   await owner.getByRole("button", { name: "Revoke the invitation for cy@acme.example" }).click();
   await expectNotice(owner, "Invitation revoked.");
-  expect((await (await another()).goto(new URL(url).pathname))?.status()).toBe(404);
+  expect((await (await newPage()).goto(new URL(url).pathname))?.status()).toBe(404);
 });
 
-test("the organization", async ({ owner, visit, axe }) => {
+test("organization settings are validated and saved", async ({ owner, visit, axe }) => {
   await visit(owner, "/settings/organization");
   await field(owner, "Name").fill("Acme Industries");
   await field(owner, "Requests expire after (hours)").fill("0");
@@ -220,8 +220,8 @@ test("the organization", async ({ owner, visit, axe }) => {
   await expect(owner.getByRole("banner")).toContainText("Acme Industries");
 });
 
-test("who may not change anything finds no forms", async ({ rest, join, visit }) => {
-  const { project } = await api(rest);
+test("a member without permissions sees no forms", async ({ rest, join, visit }) => {
+  const { project } = await createApiProject(rest);
   const ana = await join({ name: "Ana" });
   await visit(ana, `/settings/projects/${project}`);
   await expect(main(ana)).toContainText("production");

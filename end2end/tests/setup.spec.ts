@@ -1,12 +1,12 @@
-// From a server that knows nobody to people who log in.
+// First-time setup, invitations and login.
 import { expect, signIn, test } from "../fixtures";
-import { expectError, expectNotice, field, main } from "../support/parts";
+import { expectError, expectNotice, field, main } from "../support/locators";
 import { EMPTY, OWNER } from "../support/server";
 
 test.describe("the first start", () => {
-  test.use({ start: EMPTY, timezoneId: "Europe/Berlin" });
+  test.use({ serverOptions: EMPTY, timezoneId: "Europe/Berlin" });
 
-  test("the printed address creates the organization and its owner, once", async ({ server, page, visit, axe }) => {
+  test("the printed setup link creates the organization and its owner, and works only once", async ({ server, page, visit, axe }) => {
     await visit(page, "/");
     await expect(main(page)).toContainText("Countersign isn't set up yet");
     await axe(page);
@@ -43,25 +43,25 @@ test.describe("the first start", () => {
   });
 });
 
-const WRONG = "The email address or the password is wrong.";
+const WRONG_CREDENTIALS_MESSAGE = "The email address or the password is wrong.";
 
-test("logging in leads to where one wanted to go, and logging out ends the session", { tag: "@also-without-script" }, async ({ page, visit, axe }) => {
+test("logging in redirects to the requested page, and logging out ends the session", { tag: "@also-without-script" }, async ({ page, visit, axe }) => {
   await page.goto("/audit");
   await expect(page).toHaveURL("/login?next=%2Faudit");
   await axe(page);
   await field(page, "Email address").fill(OWNER.email);
   await page.getByLabel("Password").fill("not-the-password");
   await page.getByRole("button", { name: "Log in" }).click();
-  await expect(page.getByRole("alert")).toContainText(WRONG);
+  await expect(page.getByRole("alert")).toContainText(WRONG_CREDENTIALS_MESSAGE);
   await expect(field(page, "Email address")).toHaveValue(OWNER.email);
   await expect(page.getByLabel("Password")).toHaveValue("");
 
-  // Nobody learns whether an account exists.
+  // The response doesn't reveal whether an account exists.
   await field(page, "Email address").fill("nobody@acme.example");
   await page.getByLabel("Password").fill("not-the-password");
   await page.getByRole("button", { name: "Log in" }).click();
   await expect(field(page, "Email address")).toHaveValue("nobody@acme.example");
-  await expect(page.getByRole("alert")).toContainText(WRONG);
+  await expect(page.getByRole("alert")).toContainText(WRONG_CREDENTIALS_MESSAGE);
 
   await field(page, "Email address").fill(OWNER.email);
   await page.getByLabel("Password").fill(OWNER.password);
@@ -76,7 +76,7 @@ test("logging in leads to where one wanted to go, and logging out ends the sessi
   await visit(page, "/login");
 });
 
-test("somebody joins by an invitation, which works once", async ({ owner, another, visit, axe }) => {
+test("an invitation lets someone join, and works only once", async ({ owner, newPage, visit, axe }) => {
   await visit(owner, "/settings/invitations");
   await field(owner, "Email address").fill("bo@acme.example");
   await owner.getByRole("group", { name: "Org roles" }).getByRole("checkbox", { name: /^member/ }).check();
@@ -85,7 +85,7 @@ test("somebody joins by an invitation, which works once", async ({ owner, anothe
   const path = new URL((await owner.getByText(/\/invitations\/\S+/).first().innerText()).trim()).pathname;
   await axe(owner);
 
-  const bo = await another();
+  const bo = await newPage();
   await visit(bo, path);
   await expect(bo.getByRole("heading", { level: 1 })).toHaveText("Join Acme");
   await axe(bo);
@@ -99,13 +99,13 @@ test("somebody joins by an invitation, which works once", async ({ owner, anothe
   await expectNotice(bo, "Welcome.");
 
   expect((await bo.goto(path))?.status()).toBe(404);
-  // What was shown once is gone.
+  // The link isn't shown again.
   await visit(owner, "/settings/invitations");
   await expect(owner.getByText(path)).toHaveCount(0);
 });
 
-test("changing the password ends every other session", async ({ owner, another, visit }) => {
-  const elsewhere = await another();
+test("changing the password ends every other session", async ({ owner, newPage, visit }) => {
+  const elsewhere = await newPage();
   await signIn(elsewhere, OWNER);
   await visit(elsewhere, "/approvals");
   await visit(owner, "/account");
@@ -121,8 +121,8 @@ test("changing the password ends every other session", async ({ owner, another, 
   await expect(elsewhere).toHaveURL(/\/login/);
 });
 
-test("logging out all others ends every other session", async ({ owner, another, visit }) => {
-  const elsewhere = await another();
+test("logging out all others ends every other session", async ({ owner, newPage, visit }) => {
+  const elsewhere = await newPage();
   await signIn(elsewhere, OWNER);
   await visit(owner, "/account");
   await owner.getByRole("button", { name: "Log out all others" }).click();
@@ -132,7 +132,7 @@ test("logging out all others ends every other session", async ({ owner, another,
   await visit(owner, "/approvals");
 });
 
-test("too many wrong passwords are refused for a while, and then even the right one", async ({ page, visit }) => {
+test("too many wrong passwords block login, even with the right password", async ({ page, visit }) => {
   const wrong = { email: OWNER.email, password: "not-the-password" };
   await expect.poll(async () => (await page.request.post("/api/v1/session", { data: wrong })).status(), { intervals: [0] }).toBe(429);
   await visit(page, "/login");

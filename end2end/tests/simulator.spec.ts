@@ -1,14 +1,14 @@
-// The simulator and replay: what would happen, and what would have happened.
+// The simulator and policy replay.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, groups, ONE_APPROVAL } from "../support/acme";
-import { card, expectError, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
+import { card, expectError, main } from "../support/locators";
 
-test("a simulation names every policy with its reason, and its address can be shared", async ({ owner, another, join, rest, visit, axe }) => {
-  await api(rest);
-  await groups(rest);
+test("a simulation explains every policy, and its URL can be shared", async ({ owner, newPage, join, rest, visit, axe }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   const ana = await join({ name: "Ana", teams: ["SRE"] });
-  await gate(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 1, requiredTeamIds: ["SRE"] } }, { environment: "api/production" });
-  await gate(rest, { ...ONE_APPROVAL, name: "Staging gate" }, { environment: "api/staging" });
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 1, requiredTeamIds: ["SRE"] } }, { environment: "api/production" });
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Staging gate" }, { environment: "api/staging" });
 
   await visit(owner, "/approval-policies");
   await main(owner).getByRole("link", { name: "Simulate" }).click();
@@ -24,11 +24,11 @@ test("a simulation names every policy with its reason, and its address can be sh
   await expect(card(owner, "Policies that don't apply")).toContainText("Doesn't apply to this target.");
   await axe(owner);
 
-  // A review, and the address as somebody else opens it.
+  // Add a review, then open the URL as someone else.
   await owner.getByLabel("Reviewer 1").fill("ana@acme.example");
   await main(owner).getByRole("button", { name: "Simulate" }).click();
   await expect(main(owner)).toContainText("Approved: its policy is satisfied.");
-  // Enter simulates, too, and takes no review away.
+  // Enter submits the simulation instead of removing a review.
   await main(owner).getByLabel("Requester").fill("olivia@acme.example");
   await main(owner).getByLabel("Requester").press("Enter");
   await expect(owner).toHaveURL(/actor=olivia/);
@@ -39,25 +39,25 @@ test("a simulation names every policy with its reason, and its address can be sh
   await main(owner).getByRole("button", { name: "Remove review 1" }).click();
   await expect(main(owner)).toContainText("Approval required by One approval.");
 
-  // Nothing was asked for.
+  // The simulation opened no request.
   const requests = await rest.get("/requests?type=release");
   expect(requests.items).toEqual([]);
-  const stranger = await another();
+  const stranger = await newPage();
   await stranger.goto(address.pathname + address.search);
   await expect(stranger).toHaveURL(/\/login/);
 });
 
-test("what is wrong with a simulation stands beside its fields", async ({ owner, rest, visit }) => {
-  await api(rest);
+test("the simulator shows errors beside its fields", async ({ owner, rest, visit }) => {
+  await createApiProject(rest);
   await visit(owner, "/simulator?action=release.deploy&actor=nobody&by=nobody&verdict=approve");
   await expectError(main(owner).getByLabel("Requester"), /Member “nobody” not found/);
   await expectError(owner.getByLabel("Reviewer 1"), /Member “nobody” not found/);
 });
 
-test("a replay lists what a policy would have gated, with links", async ({ owner, rest, visit, axe }) => {
-  await api(rest);
-  const before = await rest.post("/requests", deploy());
-  const { policy } = await gate(rest, ONE_APPROVAL, { environment: "api/production" });
+test("a replay links to the requests that would have needed approval", async ({ owner, rest, visit, axe }) => {
+  await createApiProject(rest);
+  const before = await rest.post("/requests", deployRequest());
+  const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
 
   await visit(owner, `/approval-policies/${policy}`);
   await main(owner).getByRole("link", { name: "Replay" }).click();
@@ -71,10 +71,10 @@ test("a replay lists what a policy would have gated, with links", async ({ owner
   await expect(main(owner)).toContainText("from the last 7 days");
 });
 
-test("the editor tells what a draft would have gated", { tag: "@also-without-script" }, async ({ owner, rest, visit, hydrated }) => {
-  await api(rest);
-  await rest.post("/requests", deploy());
-  const { policy } = await gate(rest, { ...ONE_APPROVAL, actions: ["rollback.execute"] }, { environment: "api/production" });
+test("the editor replays a draft against past requests", { tag: "@also-without-script" }, async ({ owner, rest, visit, hydrated }) => {
+  await createApiProject(rest);
+  await rest.post("/requests", deployRequest());
+  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, actions: ["rollback.execute"] }, { environment: "api/production" });
   await visit(owner, `/approval-policies/${policy}/edit`);
   await owner.getByLabel("Release Deploy").check();
   await main(owner)

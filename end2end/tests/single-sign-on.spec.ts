@@ -1,22 +1,22 @@
-// Logging in with a provider, and what its groups give. The provider is real software, on this machine.
+// Single sign-on and group mapping, tested against a real OpenID Connect provider running locally.
 import type { Page } from "@playwright/test";
 import { expect, signIn, test as base } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { providePasskeys } from "../support/authenticator";
-import { ask, card, choices, expectNotice, field, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { addVirtualAuthenticator } from "../support/authenticator";
+import { openDialog, card, choices, expectNotice, field, main } from "../support/locators";
 import { Provider } from "../support/provider";
 import { Rest } from "../support/rest";
-import { EMPTY, FOUNDED, OWNER } from "../support/server";
+import { EMPTY, BOOTSTRAPPED, OWNER } from "../support/server";
 
-const test = base.extend<{ provider: Provider; outsider: () => Promise<Page> }>({
+const test = base.extend<{ provider: Provider; newSsoPage: () => Promise<Page> }>({
   provider: async ({}, use) => {
     const provider = await Provider.open();
     await use(provider);
     await provider.close();
   },
-  start: async ({ provider }, use) => use({ ...FOUNDED, env: { ...FOUNDED.env, ...provider.env } }),
-  /** A page in a browser of its own, which goes to the provider and back. */
-  outsider: async ({ browser, server, provider }, use) => {
+  serverOptions: async ({ provider }, use) => use({ ...BOOTSTRAPPED, env: { ...BOOTSTRAPPED.env, ...provider.env } }),
+  /** Opens a page in a new browser context that is allowed to visit the provider. */
+  newSsoPage: async ({ browser, server, provider }, use) => {
     provider.serve(server.url);
     const pages: Page[] = [];
     await use(async () => {
@@ -28,13 +28,13 @@ const test = base.extend<{ provider: Provider; outsider: () => Promise<Page> }>(
   },
 });
 
-/** Continues with the provider, as the person with this account. */
+/** Logs in at the provider with this account, and gives consent. */
 async function continueAs(page: Page, account: string, link = "Continue with Acme ID") {
   await logInAgainAs(page, account, link);
   await page.getByRole("button", { name: "Continue" }).click();
 }
 
-/** The same for an account that has agreed already to share its data. */
+/** Logs in at the provider with an account that has already given consent. */
 async function logInAgainAs(page: Page, account: string, link = "Continue with Acme ID") {
   await page.getByRole("link", { name: link }).click();
   await page.getByPlaceholder("Enter any login").fill(account);
@@ -42,13 +42,13 @@ async function logInAgainAs(page: Page, account: string, link = "Continue with A
   await page.getByRole("button", { name: "Sign-in" }).click();
 }
 
-test("people join with a provider, whose groups decide about teams", { tag: "@also-without-script" }, async ({ owner, outsider, provider, rest, visit, axe }) => {
+test("people join through a provider, whose groups map to teams", { tag: "@also-without-script" }, async ({ owner, newSsoPage, provider, rest, visit, axe }) => {
   await rest.post("/teams", { name: "SRE", members: [] });
   await rest.post("/org-roles", { name: "tech-lead", permissions: [] });
   provider.groups.fi = ["sre"];
 
   // No rule lets Fi in yet.
-  const fi = await outsider();
+  const fi = await newSsoPage();
   await fi.goto("/settings/members");
   await expect(fi).toHaveURL("/login?next=%2Fsettings%2Fmembers");
   await axe(fi);
@@ -73,7 +73,7 @@ test("people join with a provider, whose groups decide about teams", { tag: "@al
   await expect(fi).toHaveURL("/settings/members");
   await expect(main(fi).getByRole("row").filter({ hasText: "fi@acme.example" })).toContainText("SRE");
 
-  // What a change does is said before it's made.
+  // The change is previewed before it's applied.
   await field(groups, "Group").fill("sre");
   await choices(groups, "Teams").getByRole("checkbox", { name: "SRE" }).check();
   await choices(groups, "Org roles").getByRole("checkbox", { name: /^tech-lead/ }).check();
@@ -104,12 +104,12 @@ test("people join with a provider, whose groups decide about teams", { tag: "@al
   await expect(fi.getByText("Sign-out Success")).toBeVisible();
 });
 
-test("a member links an account with another address, and stays one member", { tag: "@also-without-script" }, async ({ owner, outsider, provider, rest, join, visit, axe }) => {
+test("a member links an account with a different email address, without creating a duplicate", { tag: "@also-without-script" }, async ({ owner, newSsoPage, provider, rest, join, visit, axe }) => {
   const rules = await owner.request.put("/api/v1/single-sign-on", { data: { joining: [{ domain: "acme.example", orgRole: "member" }] } });
   expect(rules.status()).toBe(200);
   await join({ name: "Ana" });
   const members = (await rest.get("/members")).items.length;
-  const ana = await outsider();
+  const ana = await newSsoPage();
   await signIn(ana, { email: "ana@acme.example", password: OWNER.password });
   await visit(ana, "/account");
   provider.overrides["olivia-there"] = { email: OWNER.email };
@@ -117,22 +117,22 @@ test("a member links an account with another address, and stays one member", { t
   await expect(card(ana, "Single sign-on").getByRole("alert")).toContainText("This Acme ID account belongs to another member.");
   await axe(ana);
 
-  // The provider forgets the wrong account.
+  // Clear the provider's session for the wrong account.
   await ana.context().clearCookies({ name: /^_session/ });
   await continueAs(ana, "ana.lopez", "Link your account");
   await expectNotice(ana, "Your Acme ID account is linked.");
   await expect(card(ana, "Single sign-on")).toContainText("ana.lopez@acme.example");
 
-  // From now on her account is enough, with an address that isn't verified and claims in unusual forms.
+  // The linked account now identifies her, even with an unverified address and unusually shaped claims.
   provider.overrides["ana.lopez"] = { email_verified: false, address: ["", ""], locale: { language: "es" }, groups: { sre: {} } };
-  const later = await outsider();
+  const later = await newSsoPage();
   await later.goto("/account");
   await continueAs(later, "ana.lopez");
   await expect(card(later, "Profile")).toContainText("ana@acme.example");
   expect((await rest.get("/members")).items).toHaveLength(members);
 });
 
-test("an admin chooses which of two members of one person stays", { tag: "@also-without-script" }, async ({ owner, join, visit, axe }) => {
+test("an admin chooses which of two duplicate members to keep", { tag: "@also-without-script" }, async ({ owner, join, visit, axe }) => {
   await join({ name: "Kim" });
   await join({ name: "Kimberly" });
   await visit(owner, "/settings/single-sign-on");
@@ -150,7 +150,7 @@ test("an admin chooses which of two members of one person stays", { tag: "@also-
   await expect(main(owner)).not.toContainText("Duplicate member");
 });
 
-/** Creates a SCIM token, and gives a way to call with it as the provider does. */
+/** Creates a SCIM token, and returns a function that sends SCIM requests with it. */
 async function connectScim(owner: Page) {
   await owner.getByRole("button", { name: "Create SCIM token" }).click();
   const token = await card(owner, "Your SCIM token").locator("code.secret").first().innerText();
@@ -169,20 +169,20 @@ test("an owner turns SCIM on, replaces its token and turns it off", { tag: "@als
   await expect(card(owner, "Sync people from Acme ID")).toContainText("Platform engineers");
   await expect(main(owner)).not.toContainText("csn_");
 
-  const replace = await ask(owner, owner.getByRole("button", { name: "Replace token…" }), "Replace the SCIM token?");
+  const replace = await openDialog(owner, owner.getByRole("button", { name: "Replace token…" }), "Replace the SCIM token?");
   await replace.getByRole("button", { name: "Replace token" }).click();
   await expectNotice(owner, "SCIM token created.");
   expect(await scim("GET", "/Groups")).toMatchObject({ status: "401" });
-  const off = await ask(owner, owner.getByRole("button", { name: "Turn off SCIM…" }), "Turn off SCIM?");
+  const off = await openDialog(owner, owner.getByRole("button", { name: "Turn off SCIM…" }), "Turn off SCIM?");
   await off.getByRole("button", { name: "Turn off SCIM" }).click();
   await expectNotice(owner, "SCIM is off.");
 });
 
-test.describe("a company", () => {
-  // Browsers have no passkeys at an IP address.
-  test.use({ start: { ...EMPTY, host: "localhost" } });
+test.describe("the full provisioning workflow", () => {
+  // WebAuthn doesn't work on an IP address.
+  test.use({ serverOptions: { ...EMPTY, host: "localhost" } });
 
-  test("a colleague arrives by the provider, approves with a passkey, and stops counting when she leaves", async ({ page: owner, server, provider, outsider, visit, axe }) => {
+  test("a provisioned member approves with a passkey, and her approval stops counting when she's deactivated", async ({ page: owner, server, provider, newSsoPage, visit, axe }) => {
     await visit(owner, server.output().match(/\/setup\/\w+/)![0]);
     await field(owner, "Organization").fill("Acme");
     await field(owner, "Your name").fill("Olivia");
@@ -193,10 +193,10 @@ test.describe("a company", () => {
     const scopes = ["directory.manage", "policies.manage", "requests.open", "requests.read"];
     const issued = await owner.request.post("/api/v1/tokens", { data: { name: "pipeline", scopes } });
     const rest = new Rest(server.url, (await issued.json()).secret);
-    await api(rest);
+    await createApiProject(rest);
     await rest.post("/teams", { name: "SRE", members: [] });
 
-    await server.crash(provider.env);
+    await server.killAndRestart(provider.env);
     await visit(owner, "/settings/single-sign-on");
     const groups = card(owner, "Map a group");
     await field(groups, "Group").fill("sre");
@@ -208,15 +208,15 @@ test.describe("a company", () => {
     const other = await scim("POST", "/Users", { userName: "gus@acme.example", displayName: "Gus" });
     await scim("POST", "/Groups", { displayName: "sre", members: [{ value: user.id }, { value: other.id }] });
     const quorum = { minApprovals: 2, requiredTeamIds: ["SRE"] };
-    await gate(rest, { ...ONE_APPROVAL, name: "Production", quorum, requireStepUp: true }, { environment: "api/production" });
-    const { id, number } = await rest.post("/requests", deploy());
+    await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Production", quorum, requireStepUp: true }, { environment: "api/production" });
+    const { id, number } = await rest.post("/requests", deployRequest());
 
-    const fi = await outsider();
-    await providePasskeys(fi);
+    const fi = await newSsoPage();
+    await addVirtualAuthenticator(fi);
     await fi.goto("/account");
     await continueAs(fi, "fi");
     await expect(fi).toHaveURL("/account");
-    // This provider says when someone logged in only if it's asked for a fresh login.
+    // This provider reports the login time only when asked for a fresh login.
     await expect(card(fi, "Passkeys and authenticator apps")).toContainText("To change these, log in again.");
     await logInAgainAs(fi, "fi");
     await expect(fi).toHaveURL("/account#second-factor");

@@ -1,27 +1,27 @@
-// Newer requests that ask for the same, and requests that wait for too long.
-import { expect, signIn, test, type Newcomer } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { cutOff } from "../support/live";
-import { card, choices, expectNotice, field, main, reject } from "../support/parts";
+// Superseded and stale requests.
+import { expect, signIn, test, type Invitee } from "../fixtures";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { blockLiveUpdates } from "../support/live";
+import { card, choices, expectNotice, field, main, reject } from "../support/locators";
 import type { Rest } from "../support/rest";
 import { DEMO } from "../support/server";
 
-const BO: Newcomer = { name: "Bo" };
+const BO: Invitee = { name: "Bo" };
 
-interface Opened {
+interface OpenedRequest {
   id: string;
   number: number;
 }
 
-/** Two deployments to production, the older first; opened by the owner. */
-async function stacked(rest: Rest): Promise<[Opened, Opened]> {
-  await api(rest);
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
-  return [await rest.post("/requests", deploy()), await rest.post("/requests", deploy({ reason: "Fix checkout, really" }))];
+/** Opens two production deployments as the owner. Returns the older one first. */
+async function openOlderAndNewer(rest: Rest): Promise<[OpenedRequest, OpenedRequest]> {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  return [await rest.post("/requests", deployRequest()), await rest.post("/requests", deployRequest({ reason: "Fix checkout, really" }))];
 }
 
-test("approving an older request asks again, and loses nothing that was typed", { tag: "@also-without-script" }, async ({ rest, join, visit, axe }) => {
-  const [older, newer] = await stacked(rest);
+test("approving a superseded request needs confirmation, and keeps the comment", { tag: "@also-without-script" }, async ({ rest, join, visit, axe }) => {
+  const [older, newer] = await openOlderAndNewer(rest);
   const bo = await join(BO);
   await visit(bo, "/approvals");
   await expect(main(bo).getByRole("listitem").filter({ hasText: `#${older.number}` })).toContainText("Superseded");
@@ -40,41 +40,41 @@ test("approving an older request asks again, and loses nothing that was typed", 
   await expectNotice(bo, `You approved #${older.number}. It was the last approval needed.`);
 });
 
-test("a superseded request is rejected at once", async ({ rest, join, visit }) => {
-  const [older] = await stacked(rest);
+test("rejecting a superseded request needs no confirmation", async ({ rest, join, visit }) => {
+  const [older] = await openOlderAndNewer(rest);
   const bo = await join(BO);
   await visit(bo, `/approvals/${older.id}`);
   await reject(bo, "The newer one.");
   await expectNotice(bo, `You rejected #${older.number}. It is closed.`);
 });
 
-test("whoever looks at an older page is asked about the newest", async ({ rest, join, visit }) => {
-  const [older] = await stacked(rest);
+test("a stale page must confirm again if an even newer request exists", async ({ rest, join, visit }) => {
+  const [older] = await openOlderAndNewer(rest);
   const bo = await join(BO);
-  // Bo's page hears of nothing, as on a train.
-  await cutOff(bo.context());
+  // Block live updates, so that Bo's page stays stale.
+  await blockLiveUpdates(bo.context());
   await visit(bo, `/approvals/${older.id}`);
-  const newest = await rest.post("/requests", deploy({ reason: "And once more" }));
+  const newest = await rest.post("/requests", deployRequest({ reason: "And once more" }));
   await bo.getByRole("checkbox", { name: /^Approve / }).check();
   await bo.getByRole("button", { name: "Approve", exact: true }).click();
   await expect(bo.getByRole("alert").filter({ hasText: `#${newest.number}` }).first()).toBeVisible();
-  const meant = bo.getByRole("checkbox", { name: `Approve older request #${older.number} anyway` });
-  await expect(meant).not.toBeChecked();
-  await meant.check();
+  const confirmation = bo.getByRole("checkbox", { name: `Approve older request #${older.number} anyway` });
+  await expect(confirmation).not.toBeChecked();
+  await confirmation.check();
   await bo.getByRole("button", { name: "Approve", exact: true }).click();
   await expectNotice(bo, `You approved #${older.number}.`);
 });
 
-test("an older request runs after a newer one only where somebody allows it", async ({ rest, owner, join, visit, axe }) => {
-  const [older, newer] = await stacked(rest);
+test("an older request can run after a newer one only if someone allows it", async ({ rest, owner, join, visit, axe }) => {
+  const [older, newer] = await openOlderAndNewer(rest);
   const bo = await join(BO);
-  const approve = async ({ id }: Opened, supersededBy?: number) => {
+  const approve = async ({ id }: OpenedRequest, supersededBy?: number) => {
     const answer = await bo.request.post(`/api/v1/requests/${id}/reviews`, { data: { verdict: "approve", supersededBy } });
     expect(answer.status(), await answer.text()).toBe(201);
   };
   await approve(older, newer.number);
   await approve(newer);
-  const claim = async ({ id }: Opened) => {
+  const claim = async ({ id }: OpenedRequest) => {
     const { payload } = await rest.get(`/requests/${id}`);
     return rest.call("POST", `/requests/${id}/claim`, { payloadDigest: payload.digest });
   };
@@ -90,7 +90,7 @@ test("an older request runs after a newer one only where somebody allows it", as
   expect((await claim(older)).status).toBe(200);
 });
 
-test("an organization can have older requests cancelled", async ({ rest, owner, visit, axe }) => {
+test("an organization can cancel superseded requests automatically", async ({ rest, owner, visit, axe }) => {
   await visit(owner, "/settings/organization");
   const newer = choices(owner, "When a newer request has the same action and target");
   await expect(newer.getByRole("radio", { name: /^Mark older ones/ })).toBeChecked();
@@ -98,16 +98,16 @@ test("an organization can have older requests cancelled", async ({ rest, owner, 
   await owner.getByRole("button", { name: "Save organization" }).click();
   await expectNotice(owner, "The organization was saved.");
   await axe(owner);
-  const [older, second] = await stacked(rest);
+  const [older, second] = await openOlderAndNewer(rest);
   await visit(owner, `/approvals/${older.id}`);
   await expect(main(owner)).toContainText("Cancelled");
   await expect(main(owner)).toContainText(`Superseded by #${second.number}`);
 });
 
 test.describe("in the demo", () => {
-  test.use({ start: DEMO });
+  test.use({ serverOptions: DEMO });
 
-  test("who manages requests nudges those who can finish a stale one, once in a while", async ({ page, visit, axe }) => {
+  test("a manager can nudge the approvers of a stale request, with a cooldown", async ({ page, visit, axe }) => {
     await signIn(page, { email: "olivia@northwind.example", password: "northwind-demo" });
     await visit(page, "/approvals?view=pending&stale=true");
     await main(page).locator("#inbox > .row").filter({ hasText: "Stale" }).first().getByRole("link").first().click();

@@ -1,15 +1,15 @@
-// Nothing crosses from one organization to another.
+// Tenant isolation between organizations.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, groups, ONE_APPROVAL } from "../support/acme";
-import { main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
+import { main } from "../support/locators";
 import { OWNER } from "../support/server";
 
-test("one person switches between organizations, and each shows its own things only", async ({ server, rest, owner, another, visit }) => {
-  await api(rest);
+test("a user switches between organizations, and each shows only its own data", async ({ server, rest, owner, newPage, visit }) => {
+  await createApiProject(rest);
   // The owner's address isn't verified, so they're invited.
   const invited = await server.run("admin", "organization", "Globex", "--owner", OWNER.email);
   const secret = invited.match(/\/invitations\/(\S+)/)?.[1];
-  const elsewhere = await another();
+  const elsewhere = await newPage();
   await elsewhere.request.post(`/api/v1/invitations/${secret}/acceptance`, { data: { name: "Olivia", password: OWNER.password } });
   await visit(owner, "/settings/projects");
   await expect(main(owner)).toContainText("Public API");
@@ -20,13 +20,13 @@ test("one person switches between organizations, and each shows its own things o
   await expect(main(owner)).toContainText("No projects yet");
 });
 
-test("another organization's ids lead to the page for what is not there", async ({ server, rest, another, visit }) => {
-  const { project, production } = await api(rest);
-  await groups(rest);
+test("another organization's ids return 404", async ({ server, rest, newPage, visit }) => {
+  const { project, production } = await createApiProject(rest);
+  await createTeamsAndRole(rest);
   const cluster = await rest.post("/clusters", { slug: "eu-1", name: "Frankfurt" });
-  const { policy } = await gate(rest, ONE_APPROVAL, { environment: "api/production" });
-  const request = await rest.post("/requests", deploy());
-  const ids = async (path: string) => (await rest.get(path)).items[0].id;
+  const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  const request = await rest.post("/requests", deployRequest());
+  const firstId = async (path: string) => (await rest.get(path)).items[0].id;
   const organization = (await rest.get("/organization")).id;
   const paths = [
     `/approvals/${request.id}`,
@@ -38,17 +38,17 @@ test("another organization's ids lead to the page for what is not there", async 
     `/resources/project/${project}`,
     `/resources/environment/${production}`,
     `/resources/cluster/${cluster.id}`,
-    `/settings/members/${await ids("/members")}`,
-    `/settings/members/${await ids("/members")}/deactivate`,
-    `/settings/teams/${await ids("/teams")}`,
-    `/settings/org-roles/${await ids("/org-roles")}`,
+    `/settings/members/${await firstId("/members")}`,
+    `/settings/members/${await firstId("/members")}/deactivate`,
+    `/settings/teams/${await firstId("/teams")}`,
+    `/settings/org-roles/${await firstId("/org-roles")}`,
     `/settings/projects/${project}`,
     `/settings/environments/${production}`,
     `/settings/clusters/${cluster.id}`,
   ];
 
   const invitation = await server.run("admin", "organization", "Globex", "--owner", "greta@globex.example");
-  const greta = await another();
+  const greta = await newPage();
   const secret = invitation.match(/\/invitations\/(\S+)/)?.[1];
   await greta.request.post(`/api/v1/invitations/${secret}/acceptance`, { data: { name: "Greta", password: OWNER.password } });
   await visit(greta, "/settings/projects");

@@ -1,15 +1,15 @@
-// What Countersign carries out itself passes the gate like everything else.
+// Actions that Countersign runs itself are subject to policies like any other.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { api, deploy, gate } from "../support/acme";
-import { place, protects } from "../support/editor";
-import { ask, card, expectError, expectNotice, field, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy } from "../support/acme";
+import { bindingSelect, actionsSelect } from "../support/editor";
+import { openDialog, card, expectError, expectNotice, field, main } from "../support/locators";
 
-/** Any change of what gates the environment, and its freezing, by one approval. */
-const GUARD = { name: "Guard", scope: "environment", actions: ["environment.freeze", "environment.unfreeze", "environment.policy_update"], quorum: { minApprovals: 1 } };
-/** Protects its own removal and break-glass, which an owner alone can't approve. */
-const EVERYTHING = { name: "Everything", scope: "organization", quorum: { minApprovals: 1 } };
-const DEPLOYS = { name: "Deploys", scope: "environment", actions: ["release.deploy"], quorum: { minApprovals: 1 } };
+/** Requires one approval to freeze or unfreeze an environment, or to change its policies. */
+const GUARD_POLICY = { name: "Guard", scope: "environment", actions: ["environment.freeze", "environment.unfreeze", "environment.policy_update"], quorum: { minApprovals: 1 } };
+/** Covers its own removal and break-glass, so it would lock out a lone owner. */
+const ALL_ACTIONS_POLICY = { name: "Everything", scope: "organization", quorum: { minApprovals: 1 } };
+const DEPLOY_POLICY = { name: "Deploys", scope: "environment", actions: ["release.deploy"], quorum: { minApprovals: 1 } };
 
 async function approve(page: Page, visit: (page: Page, path: string) => Promise<void>, path: string) {
   await visit(page, path);
@@ -17,9 +17,9 @@ async function approve(page: Page, visit: (page: Page, path: string) => Promise<
   await expectNotice(page, "Countersign has run it.");
 }
 
-test("a freeze waits for approval, takes effect with it, and blocks deployments", async ({ rest, owner, join, visit, axe }) => {
-  const { production } = await api(rest);
-  await gate(rest, GUARD, { environment: "api/production" });
+test("a freeze waits for approval, then takes effect and blocks deployments", async ({ rest, owner, join, visit, axe }) => {
+  const { production } = await createApiProject(rest);
+  await createBoundPolicy(rest, GUARD_POLICY, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
 
   await visit(owner, `/settings/environments/${production}`);
@@ -37,16 +37,16 @@ test("a freeze waits for approval, takes effect with it, and blocks deployments"
   await expect(main(owner)).toContainText("Quarter-end close");
   await expect(owner.getByRole("button", { name: "Unfreeze production" })).toBeVisible();
   await axe(owner);
-  expect((await rest.call("POST", "/requests", deploy())).status).toBe(422);
+  expect((await rest.call("POST", "/requests", deployRequest())).status).toBe(422);
 
   await owner.getByRole("button", { name: "Unfreeze production" }).click();
   await expectNotice(owner, "This change is waiting for approval");
   await approve(bo, visit, (await main(owner).getByRole("link", { name: /^request #/ }).getAttribute("href")) ?? "");
-  expect((await rest.call("POST", "/requests", deploy())).status).toBe(201);
+  expect((await rest.call("POST", "/requests", deployRequest())).status).toBe(201);
 });
 
-test("what no policy gates is frozen at once", async ({ rest, owner, visit }) => {
-  const { staging } = await api(rest);
+test("a freeze that needs no approval takes effect at once", async ({ rest, owner, visit }) => {
+  const { staging } = await createApiProject(rest);
   await visit(owner, `/settings/environments/${staging}`);
   await owner.getByRole("button", { name: "Freeze staging" }).click();
   await expectNotice(owner, "Environment frozen.");
@@ -55,15 +55,15 @@ test("what no policy gates is frozen at once", async ({ rest, owner, visit }) =>
 });
 
 test("a change of bindings waits for approval and then takes effect", async ({ rest, owner, join, visit, axe }) => {
-  const { production } = await api(rest);
-  const { policy } = await gate(rest, DEPLOYS, { environment: "api/production" });
-  await gate(rest, GUARD, { environment: "api/production" });
+  const { production } = await createApiProject(rest);
+  const { policy } = await createBoundPolicy(rest, DEPLOY_POLICY, { environment: "api/production" });
+  await createBoundPolicy(rest, GUARD_POLICY, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
   const address = `/approval-policies/${policy}`;
 
   await visit(owner, address);
   const row = owner.getByRole("row", { name: /api \/ production/ });
-  const dialog = await ask(owner, row.getByRole("button", { name: "Unbind" }), "Unbind Deploys from api / production?");
+  const dialog = await openDialog(owner, row.getByRole("button", { name: "Unbind" }), "Unbind Deploys from api / production?");
   await field(dialog, "Reason").fill("The project moves away.");
   await dialog.getByRole("button", { name: "Unbind" }).click();
   await expectNotice(owner, "This change is waiting for approval");
@@ -80,9 +80,9 @@ test("a change of bindings waits for approval and then takes effect", async ({ r
 });
 
 test("a new version of a policy waits for approval, and the approver sees what it weakens", async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
-  const { policy } = await gate(rest, { ...DEPLOYS, quorum: { minApprovals: 2 } }, { environment: "api/production" });
-  await gate(rest, GUARD, { environment: "api/production" });
+  await createApiProject(rest);
+  const { policy } = await createBoundPolicy(rest, { ...DEPLOY_POLICY, quorum: { minApprovals: 2 } }, { environment: "api/production" });
+  await createBoundPolicy(rest, GUARD_POLICY, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
 
   await visit(owner, `/approval-policies/${policy}/edit`);
@@ -108,16 +108,16 @@ test("a new version of a policy waits for approval, and the approver sees what i
   await expect(card(owner, "Summary")).toContainText("1 approval");
 });
 
-test("a binding that nothing guards changes at once, and archiving ends it", async ({ rest, owner, visit }) => {
-  await api(rest);
-  const { policy } = await gate(rest, DEPLOYS, { environment: "api/production" });
+test("an unprotected binding changes at once, and archiving its policy removes it", async ({ rest, owner, visit }) => {
+  await createApiProject(rest);
+  const { policy } = await createBoundPolicy(rest, DEPLOY_POLICY, { environment: "api/production" });
   await visit(owner, `/approval-policies/${policy}`);
   const row = owner.getByRole("row", { name: /api \/ production/ });
-  const observe = await ask(owner, row.getByRole("button", { name: "Switch to test mode" }), /^Switch Deploys/);
+  const observe = await openDialog(owner, row.getByRole("button", { name: "Switch to test mode" }), /^Switch Deploys/);
   await observe.getByRole("button", { name: "Switch to test mode" }).click();
   await expect(row).toContainText("Test mode");
 
-  const archive = await ask(owner, main(owner).getByRole("button", { name: "Archive policy…" }), "Archive Deploys?");
+  const archive = await openDialog(owner, main(owner).getByRole("button", { name: "Archive policy…" }), "Archive Deploys?");
   await expect(archive).toContainText("It stops applying in 1 place.");
   await archive.getByRole("button", { name: "Archive policy" }).click();
   await expectNotice(owner, "Policy archived.");
@@ -126,12 +126,12 @@ test("a binding that nothing guards changes at once, and archiving ends it", asy
   expect((await rest.get(`/policy-bindings?policy=${policy}`)).items).toEqual([]);
 });
 
-test("deleting a project waits for approval where a policy gates it", async ({ rest, owner, join, visit }) => {
-  const { project } = await api(rest);
-  await gate(rest, { name: "No deletions", scope: "project", actions: ["project.delete"], quorum: { minApprovals: 1 } }, { project: "api" });
+test("deleting a project waits for approval if a policy requires it", async ({ rest, owner, join, visit }) => {
+  const { project } = await createApiProject(rest);
+  await createBoundPolicy(rest, { name: "No deletions", scope: "project", actions: ["project.delete"], quorum: { minApprovals: 1 } }, { project: "api" });
   const bo = await join({ name: "Bo" });
   await visit(owner, `/settings/projects/${project}`);
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Delete project…" }), "Delete the project Public API?");
+  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Delete project…" }), "Delete the project Public API?");
   await field(dialog, "Reason").fill("Nobody calls it.");
   await dialog.getByRole("button", { name: "Delete project" }).click();
   await expectNotice(owner, "This change is waiting for approval");
@@ -139,30 +139,30 @@ test("deleting a project waits for approval where a policy gates it", async ({ r
   expect((await rest.call("GET", `/projects/${project}`)).status).toBe(404);
 });
 
-test("an owner alone takes the example for off-hours back at any hour", async ({ owner, visit }) => {
+test("a lone owner can unbind the off-hours example at any hour", async ({ owner, visit }) => {
   await visit(owner, "/approval-policies/new?preset=off-hours-change-gate");
-  await expect(protects(owner)).toHaveValue("except:environment.policy_update,break_glass.initiate");
-  await expect(place(owner)).toHaveValue("organization");
+  await expect(actionsSelect(owner)).toHaveValue("except:environment.policy_update,break_glass.initiate");
+  await expect(bindingSelect(owner)).toHaveValue("organization");
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expectNotice(owner, "Policy created.");
   const row = owner.getByRole("row", { name: /organization/i });
-  const dialog = await ask(owner, row.getByRole("button", { name: "Unbind" }), /^Unbind Off-Hours Change Gate/);
+  const dialog = await openDialog(owner, row.getByRole("button", { name: "Unbind" }), /^Unbind Off-Hours Change Gate/);
   await dialog.getByRole("button", { name: "Unbind" }).click();
   await expectNotice(owner, "Unbound.");
 });
 
-test("the editor keeps the title of its question about a lock-out", async ({ owner, visit, islands }) => {
+test("the editor's lockout warning stays while the form is edited", async ({ owner, visit, waitForHydration }) => {
   await visit(owner, "/approval-policies/new?preset=off-hours-change-gate");
-  await protects(owner).selectOption({ label: "Every action, including break-glass and policy changes" });
+  await actionsSelect(owner).selectOption({ label: "Every action, including break-glass and policy changes" });
   await owner.getByRole("button", { name: "Create policy" }).click();
   await expect(field(owner, "Type “I understand” to do it anyway")).toBeVisible();
-  await islands(owner);
+  await waitForHydration(owner);
   await field(owner, "Description").fill("Covers everything.");
   await expect(main(owner)).toContainText("This could lock you out");
 });
 
-test("a policy that would lock its owner out is bound only after that is typed", async ({ rest, owner, visit, axe }) => {
-  const { id } = await rest.post("/approval-policies", EVERYTHING);
+test("binding a policy that would lock out its owner needs a typed confirmation", async ({ rest, owner, visit, axe }) => {
+  const { id } = await rest.post("/approval-policies", ALL_ACTIONS_POLICY);
   await visit(owner, `/approval-policies/${id}`);
   const bind = owner.getByRole("button", { name: "Bind", exact: true });
   await bind.click();
@@ -176,12 +176,12 @@ test("a policy that would lock its owner out is bound only after that is typed",
   await expectNotice(owner, "Bound.");
 });
 
-test("what would lock its owner out is asked on the page where a dialog was answered", async ({ rest, owner, visit, axe }) => {
-  const { id } = await rest.post("/approval-policies", EVERYTHING);
+test("a lockout caused by a dialog's action is confirmed on the page", async ({ rest, owner, visit, axe }) => {
+  const { id } = await rest.post("/approval-policies", ALL_ACTIONS_POLICY);
   await rest.post("/policy-bindings", { policy: id, organization: true, mode: "observe" });
   await visit(owner, `/approval-policies/${id}`);
   const row = owner.getByRole("row", { name: /organization/i });
-  const dialog = await ask(owner, row.getByRole("button", { name: "Enforce" }), /^Enforce Everything/);
+  const dialog = await openDialog(owner, row.getByRole("button", { name: "Enforce" }), /^Enforce Everything/);
   await field(dialog, "Reason").fill("The audit asks for it");
   await dialog.getByRole("button", { name: "Enforce" }).click();
 

@@ -1,18 +1,18 @@
-// A server whose public address has a path, as behind a proxy that gives it a part of a site.
+// A server whose public URL has a path prefix, as behind a reverse proxy.
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { card, expectNotice, field, main } from "../support/parts";
-import { FOUNDED } from "../support/server";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { card, expectNotice, field, main } from "../support/locators";
+import { BOOTSTRAPPED } from "../support/server";
 
-test.use({ start: { ...FOUNDED, path: "/sign" } });
+test.use({ serverOptions: { ...BOOTSTRAPPED, path: "/sign" } });
 
-test("pages, forms, islands and news work below a path", { tag: "@also-without-script" }, async ({ server, rest, join, visit, hydrated }) => {
-  // The path counts from the second start on, when the port is known.
-  await server.crash();
-  await api(rest);
+test("pages, forms, islands and live updates work under a path prefix", { tag: "@also-without-script" }, async ({ server, rest, join, visit, hydrated }) => {
+  // The prefix takes effect after a restart, once the port is known.
+  await server.killAndRestart();
+  await createApiProject(rest);
   const bo = await join({ name: "Bo" });
-  await gate(rest, ONE_APPROVAL, { environment: "api/production" });
-  const { id, number } = await rest.post("/requests", deploy());
+  await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  const { id, number } = await rest.post("/requests", deployRequest());
   const outside: string[] = [];
   bo.on("request", (request) => {
     if (!request.url().startsWith(`${server.url}/sign/`)) outside.push(request.url());
@@ -33,8 +33,8 @@ test("pages, forms, islands and news work below a path", { tag: "@also-without-s
   expect(outside).toEqual([]);
 });
 
-test("the server draws the editor's preview below a path", async ({ server, owner }) => {
-  await server.crash();
+test("the server renders the editor's preview under a path prefix", async ({ server, owner }) => {
+  await server.killAndRestart();
   // The wasm never arrives.
   await owner.route("**/*.wasm", () => {});
   await owner.goto("/sign/approval-policies/new", { waitUntil: "domcontentloaded" });

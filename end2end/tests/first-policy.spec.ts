@@ -1,64 +1,64 @@
 // The first job of a new owner: production needs two people, one of them from SRE.
 import type { Locator, Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, ONE_APPROVAL } from "../support/acme";
-import { place } from "../support/editor";
-import { card, expectNotice, field, main } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, ONE_APPROVAL } from "../support/acme";
+import { bindingSelect } from "../support/editor";
+import { card, expectNotice, field, main } from "../support/locators";
 
-/** Clicks that are counted. A field that is filled in was clicked, too. */
-function counted() {
+/** Counts clicks. Filling in a field counts as one. */
+function clickCounter() {
   let clicks = 0;
   return {
-    click: (what: Locator) => (clicks++, what.click()),
-    fill: (what: Locator, text: string) => (clicks++, what.fill(text)),
+    click: (target: Locator) => (clicks++, target.click()),
+    fill: (target: Locator, text: string) => (clicks++, target.fill(text)),
     count: () => clicks,
   };
 }
 
-const policies = (page: Page) => page.getByRole("navigation").getByRole("link", { name: "Policies", exact: true }).first();
+const policiesLink = (page: Page) => page.getByRole("navigation").getByRole("link", { name: "Policies", exact: true }).first();
 
 test("an example protects production before there is a team or an environment", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe }) => {
-  const hand = counted();
+  const counter = clickCounter();
   await visit(owner, "/approvals");
-  await hand.click(policies(owner));
-  await hand.click(owner.getByRole("link", { name: /^Use example.*Production Deploy Gate$/ }));
-  await expect(place(owner)).toHaveValue("named:production");
+  await counter.click(policiesLink(owner));
+  await counter.click(owner.getByRole("link", { name: /^Use example.*Production Deploy Gate$/ }));
+  await expect(bindingSelect(owner)).toHaveValue("named:production");
   await expect(main(owner)).toContainText("Covers every environment named production, in all projects. New ones are included.");
   await expect(field(owner, "New team")).toHaveValue("SRE");
   await axe(owner);
-  await hand.click(owner.getByRole("button", { name: "Create policy" }));
+  await counter.click(owner.getByRole("button", { name: "Create policy" }));
   await expectNotice(owner, "Policy created. It applies to new requests from now on.");
   await expect(main(owner)).not.toContainText("Never active");
   await axe(owner);
-  expect(hand.count()).toBeLessThanOrEqual(6);
+  expect(counter.count()).toBeLessThanOrEqual(6);
 
-  await api(rest);
-  expect((await rest.post("/requests", deploy())).state).toBe("pending");
-  const staging = deploy({ target: { project: "api", environment: "staging" } });
+  await createApiProject(rest);
+  expect((await rest.post("/requests", deployRequest())).state).toBe("pending");
+  const staging = deployRequest({ target: { project: "api", environment: "staging" } });
   expect((await rest.post("/requests", staging)).state).toBe("approved");
 });
 
-test("a policy from scratch takes six clicks, with a new team", { tag: "@also-without-script" }, async ({ rest, owner, visit, islands }) => {
-  const hand = counted();
+test("a policy from scratch takes six clicks, with a new team", { tag: "@also-without-script" }, async ({ rest, owner, visit, waitForHydration }) => {
+  const counter = clickCounter();
   await visit(owner, "/approvals");
-  await hand.click(policies(owner));
-  await hand.click(owner.getByRole("link", { name: "Create Policy" }));
-  await islands(owner);
-  // Before there is a team, only a new one can be asked for.
+  await counter.click(policiesLink(owner));
+  await counter.click(owner.getByRole("link", { name: "Create Policy" }));
+  await waitForHydration(owner);
+  // Without any teams, the form offers only a new team.
   await expect(main(owner)).not.toContainText("One from each of these teams");
-  await hand.fill(field(owner, "Approvals"), "2");
-  await hand.fill(field(owner, "New team"), "SRE");
-  await hand.fill(field(owner, "Name"), "Production");
-  await hand.click(owner.getByRole("button", { name: "Create policy" }));
+  await counter.fill(field(owner, "Approvals"), "2");
+  await counter.fill(field(owner, "New team"), "SRE");
+  await counter.fill(field(owner, "Name"), "Production");
+  await counter.click(owner.getByRole("button", { name: "Create policy" }));
   await expectNotice(owner, "Policy created.");
-  expect(hand.count()).toBeLessThanOrEqual(6);
+  expect(counter.count()).toBeLessThanOrEqual(6);
   await expect(card(owner, "Summary")).toContainText("2 approvals, including 1 from SRE");
   expect((await rest.get("/teams")).items).toHaveLength(1);
 });
 
-test("a binding that waits for approval stands in the list for everyone until it is decided", async ({ rest, owner, join, visit, axe }) => {
-  await api(rest);
-  await gate(rest, { ...ONE_APPROVAL, name: "Guard", actions: ["environment.policy_update"] }, { environment: "api/production" });
+test("everyone sees a pending binding in the policy list until it's decided", async ({ rest, owner, join, visit, axe }) => {
+  await createApiProject(rest);
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, name: "Guard", actions: ["environment.policy_update"] }, { environment: "api/production" });
   const bo = await join({ name: "Bo" });
   const policy = await rest.post("/approval-policies", { ...ONE_APPROVAL, name: "Deploys" });
   await rest.post("/policy-bindings", { policy: policy.id, environment: "api/production" });

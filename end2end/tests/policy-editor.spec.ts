@@ -1,49 +1,49 @@
-// The editor with its preview, the same by script and by its button without; and what became of earlier versions.
+// The policy editor: its preview with and without JavaScript, its pickers, and version history.
 import type { Page } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { api, deploy, gate, groups, ONE_APPROVAL } from "../support/acme";
-import { bindLater, protects, unfold } from "../support/editor";
-import { ask, card, choices, expectError, expectNotice, field, unfold as unfoldCard } from "../support/parts";
+import { createApiProject, deployRequest, createBoundPolicy, createTeamsAndRole, ONE_APPROVAL } from "../support/acme";
+import { bindLater, actionsSelect, expandSections } from "../support/editor";
+import { openDialog, card, choices, expectError, expectNotice, field, expandCard as unfoldCard } from "../support/locators";
 
 const aside = (page: Page) => page.getByRole("complementary", { name: "Preview" });
 const picker = (page: Page, legend: string) => choices(page, legend).getByRole("combobox");
-/** The sentence that the reader sees. A hidden island has one, too. */
+/** The visible summary sentence. A hidden island also contains one. */
 const sentence = (page: Page) => aside(page).locator(".sentence").filter({ visible: true });
 const previewButton = (page: Page) => page.getByRole("button", { name: "Preview" });
 /** The island, once it has taken over from the server. */
-const drawn = (page: Page) => page.locator("[data-drawn]");
+const activeIsland = (page: Page) => page.locator("[data-drawn]");
 
-const WASM = "**/*.wasm";
-const DRAW = "**/forms/policies/draw";
-const OUTDATED = "This preview shows your last valid changes.";
-const NOT_UPDATED = "This preview is out of date. Press Preview to update it.";
+const WASM_URL = "**/*.wasm";
+const PREVIEW_URL = "**/forms/policies/draw";
+const OUTDATED_MESSAGE = "This preview shows your last valid changes.";
+const NOT_UPDATED_MESSAGE = "This preview is out of date. Press Preview to update it.";
 
 /** Holds requests back until the returned function is called. */
-async function hold(page: Page, url: string, options?: { times: number }) {
+async function holdRequests(page: Page, url: string, options?: { times: number }) {
   let release = () => {};
   const released = new Promise<void>((resolve) => (release = resolve));
   await page.route(url, (route) => released.then(() => route.continue()), options);
   return release;
 }
 
-/** Types a number of approvals and holds the server's preview of it back. The returned function waits for that answer. */
-async function typeWithLateAnswer(page: Page, approvals: string) {
-  const release = await hold(page, DRAW, { times: 1 });
-  const [request] = await Promise.all([page.waitForRequest(DRAW), field(page, "Approvals").fill(approvals)]);
+/** Types a number of approvals and delays the preview request. The returned function releases it and waits for the response. */
+async function typeWithDelayedResponse(page: Page, approvals: string) {
+  const release = await holdRequests(page, PREVIEW_URL, { times: 1 });
+  const [request] = await Promise.all([page.waitForRequest(PREVIEW_URL), field(page, "Approvals").fill(approvals)]);
   return async () => {
     release();
     await (await request.response())?.finished();
-    // The page has read the answer by the end of another request.
+    // After another round trip, the page has processed the response.
     await page.evaluate(() => fetch("/healthz").then((answer) => answer.text()));
   };
 }
 
-test("the preview follows the form", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe, hydrated }) => {
-  await api(rest);
-  await groups(rest);
+test("the preview updates as the form changes", { tag: "@also-without-script" }, async ({ rest, owner, join, visit, axe, hydrated }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   await join({ name: "Ana", teams: ["SRE"] });
   await join({ name: "Bo", teams: ["platform"] });
-  const shown = async () => {
+  const refreshPreview = async () => {
     if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
   };
 
@@ -52,17 +52,17 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
     "Every action in production except starting break-glass and changing policies needs 1 approval, at any time; the requester can't approve.",
   );
   await expect(aside(owner).getByRole("link", { name: "Name" })).toHaveAttribute("href", "#name");
-  if (hydrated) await expect(drawn(owner)).toBeAttached();
+  if (hydrated) await expect(activeIsland(owner)).toBeAttached();
   const posts: string[] = [];
   owner.on("request", (request) => posts.push(new URL(request.url()).pathname));
 
   await field(owner, "Name").fill("Production nights");
   await bindLater(owner, /^Environment/);
-  await protects(owner).selectOption("chosen");
+  await actionsSelect(owner).selectOption("chosen");
   await choices(owner, "Actions").getByRole("checkbox", { name: /^Release Deploy/ }).check();
   await field(owner, "Approvals").fill("2");
   await choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ }).check();
-  await unfold(owner, "Environments, labels, days and hours");
+  await expandSections(owner, "Environments, labels, days and hours");
   await picker(owner, "Environments").fill("production");
   if (hydrated) await expect(aside(owner)).toContainText("Deployments to production need");
   if (hydrated) await picker(owner, "Environments").press("Enter");
@@ -70,7 +70,7 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
   await field(owner, "From hour").fill("18");
   await field(owner, "To hour").fill("9");
   await owner.getByRole("combobox", { name: "Time zone" }).fill("America/New_York");
-  await shown();
+  await refreshPreview();
 
   await expect(aside(owner)).toContainText(
     "Deployments to production need 2 approvals, including 1 from SRE, at weekends 18:00–09:00 (America/New_York); the requester can't approve.",
@@ -89,21 +89,21 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
   await choices(owner, "Day and hours").getByRole("radio", { name: /^Either/ }).check();
   await choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^platform/ }).check();
   await field(owner, "Approvals").fill("9");
-  await shown();
+  await refreshPreview();
   await expect(aside(owner)).toContainText("at weekends and daily 18:00–09:00 (America/New_York)");
   await expect(aside(owner)).toContainText("Monday to Friday");
   await expect(aside(owner)).toContainText("Not enough people can approve this");
   await expect(aside(owner)).toContainText("needs 9 approvers, but only 3 can approve");
   await axe(owner);
-  // The page draws the preview itself. Only what the other policies say about this one comes from the server.
-  const asked = posts.filter((path) => path.startsWith("/forms/") && path !== "/forms/policies/compare");
-  if (hydrated) expect(asked).toEqual([]);
+  // The island renders the preview. Only the comparison with other policies comes from the server.
+  const formPosts = posts.filter((path) => path.startsWith("/forms/") && path !== "/forms/policies/compare");
+  if (hydrated) expect(formPosts).toEqual([]);
 
   await field(owner, "To hour").fill("");
-  await shown();
+  await refreshPreview();
   await expect(aside(owner)).toContainText("Needed to save");
   await expect(aside(owner)).toContainText("To hour: Is required with “From hour”.");
-  // Hydrated, the last picture stays.
+  // With JavaScript, the last valid preview stays.
   if (hydrated) await expect(aside(owner)).toContainText("In America/New_York.");
   else await expectError(field(owner, "To hour"), /required/i);
 
@@ -112,10 +112,10 @@ test("the preview follows the form", { tag: "@also-without-script" }, async ({ r
   await expectNotice(owner, "Policy created.");
 });
 
-test("nothing that is typed or clicked before the wasm arrives is lost", async ({ rest, owner, islands }) => {
-  await api(rest);
-  await groups(rest);
-  const release = await hold(owner, WASM);
+test("nothing that is typed or clicked before the wasm arrives is lost", async ({ rest, owner, waitForHydration }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
+  const release = await holdRequests(owner, WASM_URL);
   const sre = choices(owner, "One from each of these teams").getByRole("checkbox", { name: /^SRE/ });
 
   await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
@@ -123,15 +123,15 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await bindLater(owner, /^Environment/);
   await field(owner, "Approvals").fill("3");
   await sre.check();
-  await unfold(owner, "Environments, labels, days and hours");
+  await expandSections(owner, "Environments, labels, days and hours");
   await picker(owner, "Environments").fill("production");
   await picker(owner, "Environments").press("Enter");
   await field(owner, "Description").pressSequentially("Half a sen");
   await expect(owner.locator("[data-hydrated]")).toHaveCount(0);
 
   release();
-  await islands(owner);
-  await expect(drawn(owner)).toBeVisible();
+  await waitForHydration(owner);
+  await expect(activeIsland(owner)).toBeVisible();
   await expect(aside(owner)).toContainText(/production.* 3 approvals, including 1 from SRE/);
   await owner.keyboard.type("tence");
   await expect(field(owner, "Description")).toHaveValue("Half a sentence");
@@ -140,10 +140,10 @@ test("nothing that is typed or clicked before the wasm arrives is lost", async (
   await expect(choices(owner, "Environments").getByRole("checkbox", { name: "production" })).toBeChecked();
 });
 
-test("the server draws the preview until the island takes over", async ({ owner, axe }) => {
+test("the server renders the preview until the island takes over", async ({ owner, axe }) => {
   await owner.clock.install();
-  const releaseWasm = await hold(owner, WASM);
-  const releaseScript = await hold(owner, "**/server-preview.js*");
+  const releaseWasm = await holdRequests(owner, WASM_URL);
+  const releaseScript = await holdRequests(owner, "**/server-preview.js*");
   const approvals = field(owner, "Approvals");
   await owner.goto("/approval-policies/new", { waitUntil: "commit" });
   await approvals.fill("2");
@@ -152,24 +152,24 @@ test("the server draws the preview until the island takes over", async ({ owner,
   await expect(approvals).toBeFocused();
   await axe(owner);
 
-  // One request at a time. What is typed meanwhile goes into the next one.
-  const slow = await typeWithLateAnswer(owner, "3");
-  const draws: string[] = [];
-  owner.on("request", (request) => request.url().endsWith("/draw") && draws.push(request.url()));
+  // Only one request is in flight at a time. Input in the meantime goes into the next one.
+  const finishSlowResponse = await typeWithDelayedResponse(owner, "3");
+  const previewRequests: string[] = [];
+  owner.on("request", (request) => request.url().endsWith("/draw") && previewRequests.push(request.url()));
   for (const number of ["7", "4"]) {
     await approvals.fill(number);
     await owner.clock.fastForward(1000);
   }
   await owner.evaluate(() => fetch("/healthz").then((answer) => answer.text()));
-  expect(draws).toHaveLength(0);
-  await slow();
+  expect(previewRequests).toHaveLength(0);
+  await finishSlowResponse();
   await expect(sentence(owner)).toContainText("4 approvals");
-  expect(draws).toHaveLength(1);
+  expect(previewRequests).toHaveLength(1);
 
   // The wasm arrives in the middle of a request.
-  const late = await typeWithLateAnswer(owner, "5");
+  const finishLateResponse = await typeWithDelayedResponse(owner, "5");
   releaseWasm();
-  await expect(drawn(owner)).toBeVisible();
+  await expect(activeIsland(owner)).toBeVisible();
   await expect(sentence(owner)).toContainText("5 approvals");
   await expect(approvals).toBeFocused();
   await expect(previewButton(owner)).toBeHidden();
@@ -179,39 +179,39 @@ test("the server draws the preview until the island takes over", async ({ owner,
   await approvals.fill("6");
   await expect(sentence(owner)).toContainText("6 approvals");
   await owner.clock.fastForward(1000);
-  await late();
+  await finishLateResponse();
   await expect(aside(owner).locator(".sentence")).toHaveText([/6 approvals/]);
   expect(posts).not.toContain("/forms/policies/draw");
 });
 
-test("a half-typed form keeps its last preview, also when the wasm arrives", async ({ owner, islands }) => {
-  const release = await hold(owner, WASM);
-  const outdated = aside(owner).getByText(OUTDATED).filter({ visible: true });
+test("a half-typed form keeps its last preview, also when the wasm arrives", async ({ owner, waitForHydration }) => {
+  const release = await holdRequests(owner, WASM_URL);
+  const outdated = aside(owner).getByText(OUTDATED_MESSAGE).filter({ visible: true });
   await owner.goto("/approval-policies/new", { waitUntil: "domcontentloaded" });
   await field(owner, "Approvals").fill("2");
   await expect(sentence(owner)).toContainText("2 approvals");
-  await unfold(owner, "Environments, labels, days and hours");
+  await expandSections(owner, "Environments, labels, days and hours");
   await field(owner, "From hour").fill("9");
   await expect(outdated).toBeVisible();
   await expect(aside(owner).getByRole("link", { name: "To hour" })).toBeVisible();
   await expect(sentence(owner)).toContainText("2 approvals");
 
   release();
-  await islands(owner);
-  await expect(owner.locator("leptos-island").getByText(OUTDATED)).toBeAttached();
+  await waitForHydration(owner);
+  await expect(owner.locator("leptos-island").getByText(OUTDATED_MESSAGE)).toBeAttached();
   await expect(sentence(owner)).toContainText("2 approvals");
 
   await field(owner, "To hour").fill("17");
-  await expect(drawn(owner)).toBeVisible();
+  await expect(activeIsland(owner)).toBeVisible();
   await expect(sentence(owner)).toContainText(/2 approvals.*09:00–17:00/);
   await expect(outdated).toBeHidden();
 });
 
-test("a preview that wasn't updated says so, until an answer comes or the island takes over", async ({ owner, axe }) => {
-  const release = await hold(owner, WASM);
-  const notice = aside(owner).getByText(NOT_UPDATED);
+test("a failed preview update shows a notice until a response arrives or the island takes over", async ({ owner, axe }) => {
+  const release = await holdRequests(owner, WASM_URL);
+  const notice = aside(owner).getByText(NOT_UPDATED_MESSAGE);
   const fail = async (approvals: string) => {
-    await owner.route(DRAW, (route) => route.abort(), { times: 1 });
+    await owner.route(PREVIEW_URL, (route) => route.abort(), { times: 1 });
     await Promise.all([owner.waitForEvent("requestfailed", (request) => request.url().endsWith("/draw")), field(owner, "Approvals").fill(approvals)]);
     await expect(notice).toBeVisible();
   };
@@ -227,15 +227,15 @@ test("a preview that wasn't updated says so, until an answer comes or the island
 
   await fail("5");
   release();
-  await expect(drawn(owner)).toBeVisible();
+  await expect(activeIsland(owner)).toBeVisible();
   await expect(sentence(owner)).toContainText("5 approvals");
   await expect(notice).toHaveCount(0);
 });
 
-test("without the wasm the preview follows the form, and its button works when requests fail", async ({ rest, owner }) => {
-  await api(rest);
-  const { policy } = await gate(rest, ONE_APPROVAL, { environment: "api/production" });
-  await owner.route(WASM, (route) => route.abort());
+test("without the wasm the preview still updates, and its button works when requests fail", async ({ rest, owner }) => {
+  await createApiProject(rest);
+  const { policy } = await createBoundPolicy(rest, ONE_APPROVAL, { environment: "api/production" });
+  await owner.route(WASM_URL, (route) => route.abort());
   // Leptos doesn't catch that failure. Other errors still fail the test.
   await owner.addInitScript(() =>
     addEventListener("unhandledrejection", (event) => /Failed to fetch/.test(String(event.reason)) && event.preventDefault()),
@@ -246,24 +246,24 @@ test("without the wasm the preview follows the form, and its button works when r
   await expect(sentence(owner)).toContainText("2 approvals");
   await expect(previewButton(owner)).toBeFocused();
 
-  await owner.route(DRAW, (route) => route.abort());
+  await owner.route(PREVIEW_URL, (route) => route.abort());
   await Promise.all([owner.waitForEvent("requestfailed", (request) => request.url().endsWith("/draw")), field(owner, "Approvals").fill("3")]);
   await expect(sentence(owner)).toContainText("2 approvals");
   await previewButton(owner).click();
   await expect(aside(owner)).toContainText("Nothing is saved yet.");
   await expect(sentence(owner)).toContainText("3 approvals");
 
-  await owner.unroute(DRAW);
+  await owner.unroute(PREVIEW_URL);
   await owner.context().clearCookies();
-  const [refused] = await Promise.all([owner.waitForResponse(DRAW), field(owner, "Approvals").fill("4")]);
+  const [refused] = await Promise.all([owner.waitForResponse(PREVIEW_URL), field(owner, "Approvals").fill("4")]);
   expect(refused.status()).toBe(401);
-  await expect(aside(owner).getByText(NOT_UPDATED)).toBeVisible();
+  await expect(aside(owner).getByText(NOT_UPDATED_MESSAGE)).toBeVisible();
   await expect(sentence(owner)).toContainText("3 approvals");
   await previewButton(owner).click();
   await expect(owner).toHaveURL(/\/login/);
 });
 
-test("the list of policies prefetches the editor, but not for readers or browsers that save data", async ({ owner, join, visit }) => {
+test("the policy list prefetches the editor, except for read-only members and in data saver mode", async ({ owner, join, visit }) => {
   /** The paths of the built scripts and wasm that the list loads within a minute. */
   const prefetched = async (page: Page) => {
     const paths: string[] = [];
@@ -287,7 +287,7 @@ test("the list of policies prefetches the editor, but not for readers or browser
   expect(await prefetched(owner)).toEqual([]);
 });
 
-/** So many that they are searched for. */
+/** Enough teams for the editor to show a search field. */
 const TEAMS = ["SRE", "platform", "payments", "mobile", "data", "web", "search", "identity", "billing", "growth", "support", "infra", "tools"];
 
 test("the picker announces all matches, not only those that it shows", async ({ rest, owner, visit }) => {
@@ -299,7 +299,7 @@ test("the picker announces all matches, not only those that it shows", async ({ 
   await expect(choices(owner, legend).getByText("32 found")).toBeAttached();
 });
 
-test("many teams are searched for", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
+test("a long list of teams is picked by searching", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
   const legend = "One from each of these teams";
   const chosen = choices(owner, legend).getByRole("checkbox");
@@ -342,7 +342,7 @@ test("many teams are searched for", { tag: "@also-without-script" }, async ({ re
   await expect(aside(owner)).toContainText("needs 1 more member of SRE");
 });
 
-test("picked teams are still there when the reader comes back, and gone when they load the page anew", async ({ rest, owner, visit, islands }) => {
+test("picked teams are restored on back navigation and cleared on reload", async ({ rest, owner, visit, waitForHydration }) => {
   for (const name of TEAMS) await rest.post("/teams", { name, members: [] });
   const legend = "One from each of these teams";
   const chosen = choices(owner, legend).getByRole("checkbox", { checked: true });
@@ -356,20 +356,20 @@ test("picked teams are still there when the reader comes back, and gone when the
 
   await visit(owner, "/docs/policies");
   await owner.goBack();
-  await islands(owner);
+  await waitForHydration(owner);
   await expect(chosen).toHaveCount(1);
   await expect(choices(owner, legend)).toContainText("SRE");
 
   for (const again of [() => owner.reload(), () => visit(owner, "/docs/policies").then(() => owner.goBack())]) {
     await again();
-    await islands(owner);
+    await waitForHydration(owner);
     await expect(chosen).toHaveCount(0);
   }
 });
 
 test("two versions are compared, and an earlier one is restored", async ({ rest, owner, visit, axe }) => {
-  await api(rest);
-  const { policy } = await gate(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 2 } }, { environment: "api/production" });
+  await createApiProject(rest);
+  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 2 } }, { environment: "api/production" });
   for (const description of ["", "Why not one."]) {
     await rest.post(`/approval-policies/${policy}/versions`, { policy: { ...ONE_APPROVAL, description } });
   }
@@ -384,15 +384,15 @@ test("two versions are compared, and an earlier one is restored", async ({ rest,
   await expect(card(owner, "From version 1 to version 2")).toContainText("1 (was: 2)");
   await axe(owner);
 
-  const dialog = await ask(owner, owner.getByRole("button", { name: "Restore version 1" }), "Restore version 1?");
+  const dialog = await openDialog(owner, owner.getByRole("button", { name: "Restore version 1" }), "Restore version 1?");
   await dialog.getByRole("button", { name: "Restore version 1" }).click();
   await expectNotice(owner, "Saved as version 4.");
   await expect(card(owner, "Summary")).toContainText("2 approvals");
 });
 
-test("the editor tells whether an edit weakens the policy", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
-  await api(rest);
-  const { policy } = await gate(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 2 } }, { environment: "api/production" });
+test("the editor warns if an edit weakens the policy", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
+  await createApiProject(rest);
+  const { policy } = await createBoundPolicy(rest, { ...ONE_APPROVAL, quorum: { minApprovals: 2 } }, { environment: "api/production" });
   await visit(owner, `/approval-policies/${policy}/edit`);
   await field(owner, "Approvals").fill("1");
   if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
@@ -400,13 +400,13 @@ test("the editor tells whether an edit weakens the policy", { tag: "@also-withou
   await axe(owner);
 });
 
-test("whom a policy tells of requests that wait long is filled in, foretold, kept and read back", async ({ rest, owner, visit, axe }) => {
-  await api(rest);
-  await groups(rest);
+test("reminders and escalation are validated, previewed and saved", async ({ rest, owner, visit, axe }) => {
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
   await visit(owner, "/approval-policies/new");
   await field(owner, "Name").fill("Told");
   await bindLater(owner, /^Environment/);
-  await unfold(owner, "Reminders");
+  await expandSections(owner, "Reminders");
   await field(owner, "Remind after … hours").fill("4");
   await field(owner, "Escalate after … hours").fill("3");
   await owner.getByRole("combobox", { name: "Escalate to team" }).selectOption("SRE");
@@ -420,19 +420,19 @@ test("whom a policy tells of requests that wait long is filled in, foretold, kep
   await expect(owner.getByText("After 4 hours approvers are reminded, after 24 hours SRE is notified")).toBeVisible();
 });
 
-test("what is wrong stands at its field once it is left, and goes when it is put right", { tag: "@also-without-script" }, async ({ owner, visit, axe, hydrated }) => {
+test("a field shows its error on blur and clears it once fixed", { tag: "@also-without-script" }, async ({ owner, visit, axe, hydrated }) => {
   await visit(owner, "/approval-policies/new");
   const [remind, escalate] = [field(owner, "Remind after … hours"), field(owner, "Escalate after … hours")];
   const alert = owner.getByRole("alert");
   await field(owner, "Name").fill("Told");
   await bindLater(owner, /^Environment/);
-  await unfold(owner, "Reminders");
+  await expandSections(owner, "Reminders");
   await remind.fill("e5-");
   await escalate.fill("24");
   await field(owner, "Description").fill("Who is told.");
   if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
   await expectError(remind, /Must be a whole number of hours from 1 to 168\./);
-  // No comparison with what is no number of hours.
+  // An invalid number isn't compared with the escalation time.
   await expect(aside(owner)).not.toContainText("Must be later than the reminder");
   await axe(owner);
 
@@ -450,10 +450,10 @@ test("what is wrong stands at its field once it is left, and goes when it is put
   await axe(owner);
 });
 
-test("a reason that a policy requires is asked for at its field", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
-  await api(rest);
+test("a missing reason that a policy requires is reported at its field", { tag: "@also-without-script" }, async ({ rest, owner, visit, axe, hydrated }) => {
+  await createApiProject(rest);
   const guard = { ...ONE_APPROVAL, name: "Guard", actions: ["environment.policy_update"], conditions: { requireReason: true } };
-  const { policy } = await gate(rest, guard, { environment: "api/production" });
+  const { policy } = await createBoundPolicy(rest, guard, { environment: "api/production" });
   await visit(owner, `/approval-policies/${policy}/edit`);
   await field(owner, "Description").fill("Why.");
   await owner.getByRole("button", { name: "Save new version" }).click();
@@ -473,10 +473,10 @@ test("a reason that a policy requires is asked for at its field", { tag: "@also-
 });
 
 test("a request says when the next reminder comes", async ({ rest, owner, visit }) => {
-  await api(rest);
-  await groups(rest);
-  await gate(rest, { ...ONE_APPROVAL, reminders: { remindAfterHours: 4 } }, { environment: "api/production" });
-  const { id } = await rest.post("/requests", deploy());
+  await createApiProject(rest);
+  await createTeamsAndRole(rest);
+  await createBoundPolicy(rest, { ...ONE_APPROVAL, reminders: { remindAfterHours: 4 } }, { environment: "api/production" });
+  const { id } = await rest.post("/requests", deployRequest());
   await visit(owner, `/approvals/${id}`);
   await unfoldCard(owner, "Activity");
   await expect(owner.getByText(/Next reminder\s+in/)).toBeVisible();

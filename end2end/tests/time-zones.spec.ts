@@ -1,22 +1,22 @@
-// Time zones in the browser: by the server's data, which stay on the server.
+// The browser uses the server's time zone data, without bundling the zone database.
 import type { Response } from "@playwright/test";
 import { expect, test } from "../fixtures";
-import { unfold } from "../support/editor";
-import { expectError, field } from "../support/parts";
+import { expandSections } from "../support/editor";
+import { expectError, field } from "../support/locators";
 
-test("the preview of a policy uses the rules that are in force", { tag: "@also-without-script" }, async ({ owner, visit, hydrated }) => {
+test("the policy preview uses current time zone rules", { tag: "@also-without-script" }, async ({ owner, visit, hydrated }) => {
   const loaded: Response[] = [];
   owner.on("response", (response) => {
-    // Where there is no script, the next page takes the bodies away.
+    // Without JavaScript, the next navigation discards the response bodies.
     if (hydrated && new URL(response.url()).pathname.endsWith(".wasm")) loaded.push(response);
   });
   await visit(owner, "/approval-policies/new");
   const preview = owner.getByRole("complementary", { name: "Preview" });
   const zone = owner.getByRole("combobox", { name: "Time zone" });
-  await unfold(owner, "Environments, labels, days and hours");
+  await expandSections(owner, "Environments, labels, days and hours");
   await field(owner, "From hour").fill("9");
   await field(owner, "To hour").fill("17");
-  // Neither changes its clocks any more, since 2026.
+  // Both zones stopped changing their clocks in 2026.
   for (const [name, offset] of [["america/vancouver", "(UTC-7)"], ["Africa/Casablanca", "(UTC)"]] as const) {
     await zone.fill(name);
     if (!hydrated) await owner.getByRole("button", { name: "Preview" }).click();
@@ -27,7 +27,7 @@ test("the preview of a policy uses the rules that are in force", { tag: "@also-w
   else await zone.blur();
   await expectError(zone, /Did you mean Europe\/Istanbul\?/);
 
-  // Every file of the zone database begins with this mark.
+  // Every file of the zone database starts with these magic bytes.
   for (const response of loaded) expect((await response.body()).includes("TZif"), response.url()).toBe(false);
   if (hydrated) expect(loaded).not.toEqual([]);
 });

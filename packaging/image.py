@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Writes an image of the server for container engines, without one and without root.
+"""Builds the server's container image without a container engine and without root.
 
-    image.py PROGRAM VERSION ARCHITECTURE SECONDS FILE
+    image.py PROGRAM VERSION ARCHITECTURE EPOCH_SECONDS FILE
 
-FILE is an OCI image layout as a tar archive, which also has the manifest that `docker load` reads. The image holds the
-server, the libraries of this machine that it needs with their licenses, and this machine's certificate authorities. It
+FILE is a tar archive with an OCI image layout, plus the manifest that `docker load` reads. The image contains the
+server, the shared libraries it needs (with their licenses) and the CA certificates, all copied from this machine. It
 has no shell.
 """
 
@@ -20,29 +20,29 @@ import sys
 import tarfile
 
 CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt"
-# The server's own default is data/countersign.db, below the working directory.
-DATA = "/data"
-# Distroless images use the same number for their user without rights.
-USER = 65532
-# Of the libraries, and of the certificate authorities; as Debian keeps them.
+# The server's default database is data/countersign.db, relative to the working directory.
+DATA_DIR = "/data"
+# The same UID as the nonroot user of distroless images.
+NONROOT_UID = 65532
+# Debian's copyright files for the libraries and the CA certificates.
 LICENSES = [f"/usr/share/doc/{package}/copyright" for package in ("ca-certificates", "libc6", "libgcc-s1")]
-# What glibc before 2.34 loads to resolve names.
-RESOLVER = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"]
-SMALL_FILES = {
-    "/etc/passwd": f"root:x:0:0:root:/:/sbin/nologin\ncountersign:x:{USER}:{USER}:Countersign:{DATA}:/sbin/nologin\n",
-    "/etc/group": f"root:x:0:\ncountersign:x:{USER}:\n",
+# The libraries that glibc before 2.34 loads at run time for name resolution.
+RESOLVER_LIBRARIES = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"]
+ETC_FILES = {
+    "/etc/passwd": f"root:x:0:0:root:/:/sbin/nologin\ncountersign:x:{NONROOT_UID}:{NONROOT_UID}:Countersign:{DATA_DIR}:/sbin/nologin\n",
+    "/etc/group": f"root:x:0:\ncountersign:x:{NONROOT_UID}:\n",
     "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",
 }
 
 
 def main():
-    program, version, architecture, seconds, file = sys.argv[1:]
-    seconds = int(seconds)
-    created = datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    program, version, architecture, mtime, file = sys.argv[1:]
+    mtime = int(mtime)
+    created = datetime.datetime.fromtimestamp(mtime, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
 
-    plain = layer(program, seconds)
-    packed = gzip.compress(plain, compresslevel=6, mtime=0)
-    about = {
+    layer_tar = build_layer(program, mtime)
+    layer_gzip = gzip.compress(layer_tar, compresslevel=6, mtime=0)
+    labels = {
         "org.opencontainers.image.title": "Countersign",
         "org.opencontainers.image.description": "Approval policies and break-glass for high-risk operations",
         "org.opencontainers.image.version": version,
@@ -54,24 +54,24 @@ def main():
         "architecture": architecture,
         "os": "linux",
         "config": {
-            "User": f"{USER}:{USER}",
+            "User": f"{NONROOT_UID}:{NONROOT_UID}",
             "Env": ["COUNTERSIGN_LISTEN=0.0.0.0:3000"],
             "Entrypoint": ["/usr/bin/countersign-server"],
             "Cmd": ["serve"],
             "WorkingDir": "/",
-            "Volumes": {DATA: {}},
+            "Volumes": {DATA_DIR: {}},
             "ExposedPorts": {"3000/tcp": {}},
-            "Labels": about,
+            "Labels": labels,
         },
-        "rootfs": {"type": "layers", "diff_ids": [digest(plain)]},
+        "rootfs": {"type": "layers", "diff_ids": [digest(layer_tar)]},
         "history": [{"created": created, "created_by": "script/package"}],
     })
     manifest = as_json({
         "schemaVersion": 2,
         "mediaType": "application/vnd.oci.image.manifest.v1+json",
         "config": descriptor("application/vnd.oci.image.config.v1+json", config),
-        "layers": [descriptor("application/vnd.oci.image.layer.v1.tar+gzip", packed)],
-        "annotations": about,
+        "layers": [descriptor("application/vnd.oci.image.layer.v1.tar+gzip", layer_gzip)],
+        "annotations": labels,
     })
     index = as_json({
         "schemaVersion": 2,
@@ -85,62 +85,62 @@ def main():
             },
         }],
     })
-    for_docker = as_json([{
-        "Config": blob(config),
+    docker_manifest = as_json([{
+        "Config": blob_path(config),
         "RepoTags": [f"countersign:{version}"],
-        "Layers": [blob(packed)],
+        "Layers": [blob_path(layer_gzip)],
     }])
 
     with tarfile.open(file, "w", format=tarfile.PAX_FORMAT) as archive:
-        add(archive, "oci-layout", as_json({"imageLayoutVersion": "1.0.0"}), seconds)
-        add(archive, "index.json", index, seconds)
-        add(archive, "manifest.json", for_docker, seconds)
-        for contents in (config, manifest, packed):
-            add(archive, blob(contents), contents, seconds)
+        add_entry(archive, "oci-layout", as_json({"imageLayoutVersion": "1.0.0"}), mtime)
+        add_entry(archive, "index.json", index, mtime)
+        add_entry(archive, "manifest.json", docker_manifest, mtime)
+        for contents in (config, manifest, layer_gzip):
+            add_entry(archive, blob_path(contents), contents, mtime)
 
 
-def layer(program, seconds):
-    """The file system, as a tar archive."""
+def build_layer(program, mtime):
+    """Returns the image's file system as a tar archive."""
     files = {"/usr/bin/countersign-server": program, CERTIFICATES: CERTIFICATES}
-    files |= {path: path for path in libraries(program)}
+    files |= {path: path for path in shared_libraries(program)}
     files |= {path: path for path in LICENSES if pathlib.Path(path).exists()}
     for path in files.values():
         if not pathlib.Path(path).exists():
             sys.exit(f"{path} is missing. On Debian: sudo apt-get install ca-certificates")
-    folders = {str(folder) for path in [*files, *SMALL_FILES, DATA] for folder in pathlib.PurePath(path).parents}
+    folders = {str(folder) for path in [*files, *ETC_FILES, DATA_DIR] for folder in pathlib.PurePath(path).parents}
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w", format=tarfile.PAX_FORMAT) as archive:
         for folder in sorted(folders - {"/"}):
-            add(archive, folder, None, seconds)
-        add(archive, "/tmp", None, seconds, mode=0o1777)
-        add(archive, DATA, None, seconds, mode=0o700, owner=USER)
-        for path, contents in sorted(SMALL_FILES.items()):
-            add(archive, path, contents.encode(), seconds)
+            add_entry(archive, folder, None, mtime)
+        add_entry(archive, "/tmp", None, mtime, mode=0o1777)
+        add_entry(archive, DATA_DIR, None, mtime, mode=0o700, owner=NONROOT_UID)
+        for path, contents in sorted(ETC_FILES.items()):
+            add_entry(archive, path, contents.encode(), mtime)
         for path, source in sorted(files.items()):
             executable = path.startswith(("/usr/bin/", "/lib"))
-            add(archive, path, pathlib.Path(source).read_bytes(), seconds, mode=0o755 if executable else 0o644)
+            add_entry(archive, path, pathlib.Path(source).read_bytes(), mtime, mode=0o755 if executable else 0o644)
     return buffer.getvalue()
 
 
-def libraries(program):
-    """What the program is linked with, and what glibc loads by itself. Nothing for a static program."""
+def shared_libraries(program):
+    """Returns the libraries that the program links to or glibc loads at run time. Empty for a static program."""
     listed = subprocess.run(["ldd", program], capture_output=True, text=True, check=False).stdout
     if "not found" in listed:
         sys.exit(f"{program} needs libraries that this machine doesn't have:\n{listed}")
     found = re.findall(r"(/\S+) \(0x", listed)
     libc = next((pathlib.Path(path) for path in found if path.endswith("/libc.so.6")), None)
     if libc:
-        found += [str(libc.parent / name) for name in RESOLVER if (libc.parent / name).exists()]
+        found += [str(libc.parent / name) for name in RESOLVER_LIBRARIES if (libc.parent / name).exists()]
     return found
 
 
-def add(archive, path, contents, seconds, mode=None, owner=0):
-    """Adds a file, or a folder where there are no contents."""
+def add_entry(archive, path, contents, mtime, mode=None, owner=0):
+    """Adds a file, or a folder if `contents` is None."""
     entry = tarfile.TarInfo(path.lstrip("/"))
     entry.type = tarfile.DIRTYPE if contents is None else tarfile.REGTYPE
     entry.mode = mode or (0o755 if contents is None else 0o644)
     entry.uid = entry.gid = owner
-    entry.mtime = seconds
+    entry.mtime = mtime
     entry.size = len(contents or b"")
     archive.addfile(entry, io.BytesIO(contents or b""))
 
@@ -153,7 +153,7 @@ def digest(contents):
     return f"sha256:{hashlib.sha256(contents).hexdigest()}"
 
 
-def blob(contents):
+def blob_path(contents):
     return "blobs/" + digest(contents).replace(":", "/")
 
 

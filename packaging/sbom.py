@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Lists the crates that the programs are built from, as CycloneDX 1.6.
 
-    sbom.py ROOT VERSION SECONDS FILE
+    sbom.py ROOT VERSION EPOCH_SECONDS FILE
 
-The list comes from Cargo.lock, so it also names crates that only other systems need. Licenses come from the sources that
-cargo has downloaded, where it has.
+The list comes from Cargo.lock, so it includes crates that only other platforms need. Licenses are read from the crate
+sources that cargo has downloaded, if any.
 """
 
 import datetime
@@ -15,7 +15,7 @@ import sys
 import tomllib
 import uuid
 
-# The server carries the wasm of the frontend.
+# The server embeds the frontend's wasm.
 PROGRAMS = ["server", "frontend", "cli"]
 
 
@@ -23,21 +23,21 @@ def main():
     root, version, seconds, file = sys.argv[1:]
     root = pathlib.Path(root)
     lock = tomllib.loads((root / "Cargo.lock").read_text())
-    packages = {name_in_lock: package for package in lock["package"] for name_in_lock in names(package)}
-    own = {package["name"]: root / package["name"] for package in lock["package"] if "source" not in package}
+    packages = {name_in_lock: package for package in lock["package"] for name_in_lock in lock_names(package)}
+    workspace = {package["name"]: root / package["name"] for package in lock["package"] if "source" not in package}
 
-    found, waiting = {}, [packages[program] for program in PROGRAMS]
-    while waiting:
-        package = waiting.pop()
-        if reference(package) in found:
+    found, queue = {}, [packages[program] for program in PROGRAMS]
+    while queue:
+        package = queue.pop()
+        if purl(package) in found:
             continue
-        needs = package.get("dependencies", [])
-        if package["name"] in own:
-            # The lock file also names what only their tests need.
-            manifest = tomllib.loads((own[package["name"]] / "Cargo.toml").read_text())
-            needs = [need for need in needs if need.split()[0] in manifest["dependencies"]]
-        found[reference(package)] = (package, [packages[need] for need in needs])
-        waiting += found[reference(package)][1]
+        dependencies = package.get("dependencies", [])
+        if package["name"] in workspace:
+            # The lock file also lists dev-dependencies, so leave them out.
+            manifest = tomllib.loads((workspace[package["name"]] / "Cargo.toml").read_text())
+            dependencies = [dependency for dependency in dependencies if dependency.split()[0] in manifest["dependencies"]]
+        found[purl(package)] = (package, [packages[dependency] for dependency in dependencies])
+        queue += found[purl(package)][1]
 
     created = datetime.datetime.fromtimestamp(int(seconds), datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
     document = {
@@ -58,30 +58,30 @@ def main():
         },
         "components": [component(package) for _, (package, _) in sorted(found.items())],
         "dependencies": [
-            {"ref": "countersign", "dependsOn": sorted(reference(packages[program]) for program in PROGRAMS)},
-            *({"ref": ref, "dependsOn": sorted(map(reference, needs))} for ref, (_, needs) in sorted(found.items())),
+            {"ref": "countersign", "dependsOn": sorted(purl(packages[program]) for program in PROGRAMS)},
+            *({"ref": ref, "dependsOn": sorted(map(purl, dependencies))} for ref, (_, dependencies) in sorted(found.items())),
         ],
     }
     pathlib.Path(file).write_text(json.dumps(document, indent=1) + "\n")
 
 
-def names(package):
-    """How other packages in the lock file name this one: with as much as is needed to tell it from others."""
+def lock_names(package):
+    """Returns every name by which Cargo.lock can refer to this package."""
     name, version = package["name"], package["version"]
     return [name, f"{name} {version}", f"{name} {version} ({package.get('source')})"]
 
 
-def reference(package):
+def purl(package):
     return f"pkg:cargo/{package['name']}@{package['version']}"
 
 
 def component(package):
     found = {
         "type": "library",
-        "bom-ref": reference(package),
+        "bom-ref": purl(package),
         "name": package["name"],
         "version": package["version"],
-        "purl": reference(package),
+        "purl": purl(package),
     }
     if "checksum" in package:
         found["hashes"] = [{"alg": "SHA-256", "content": package["checksum"]}]
@@ -92,7 +92,7 @@ def component(package):
 
 
 def license_of(package):
-    """The license in the crate's sources; old crates write MIT/Apache-2.0 for a choice."""
+    """Reads the crate's license from its downloaded sources. Converts the old MIT/Apache-2.0 syntax to OR."""
     home = pathlib.Path(os.environ.get("CARGO_HOME", pathlib.Path.home() / ".cargo"))
     for manifest in home.glob(f"registry/src/*/{package['name']}-{package['version']}/Cargo.toml"):
         license = tomllib.loads(manifest.read_text()).get("package", {}).get("license")

@@ -1,17 +1,17 @@
-# The address that people open, such as https://countersign.example.com. Required.
+# The public URL, such as https://countersign.example.com. Required.
 publicUrl: ""
 
 # A Secret whose keys are settings. It needs DATABASE_URL: postgres://USER:PASSWORD@HOST/DATABASE
-# Put others that must stay secret there, too, such as COUNTERSIGN_SMTP_URL. Required.
+# Put other secret settings there too, such as COUNTERSIGN_SMTP_URL. Required.
 secret: ""
 
 # Other settings: NAME: value.
 settings: {}
 
-# A Secret whose keys become files in /etc/countersign, such as the key of the audit log.
+# A Secret whose keys are mounted as files in /etc/countersign, such as the audit log's signing key.
 files: ""
 
-# Takes the client's address from X-Forwarded-For. Only if every request comes through a proxy that sets it.
+# Reads the client's address from X-Forwarded-For. Enable only if every request passes a proxy that sets it.
 trustProxy: false
 
 replicas: 2
@@ -32,7 +32,7 @@ service:
 ingress:
   enabled: false
   className: ""
-  annotations: {}     # what the proxy needs: docs/proxies.md. For ingress-nginx:
+  annotations: {}     # see docs/proxies.md. For ingress-nginx:
   #  nginx.ingress.kubernetes.io/proxy-body-size: 16m
   #  nginx.ingress.kubernetes.io/proxy-read-timeout: "75"
   tlsSecret: ""

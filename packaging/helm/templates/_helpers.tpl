@@ -14,7 +14,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
 {{- end }}
 
-{{/* What the server and its migration have in common. */}}
+{{/* Pod settings shared by the server and the migration job. */}}
 {{- define "countersign.pod" -}}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets: {{ toJson . }}
@@ -42,7 +42,7 @@ securityContext:
 envFrom:
   - secretRef: { name: {{ $secret }} }
 env:
-  # Without it no pod starts, rather than with a SQLite database that is lost at its end.
+  # Required, so that a pod fails to start instead of using a SQLite database that is lost with the pod.
   - name: DATABASE_URL
     valueFrom: { secretKeyRef: { name: {{ $secret }}, key: DATABASE_URL } }
   - name: COUNTERSIGN_PUBLIC_URL

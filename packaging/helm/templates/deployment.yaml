@@ -19,7 +19,7 @@ spec:
       {{- end }}
     spec:
       {{- include "countersign.pod" . | nindent 6 }}
-      # The server gives open requests 20 seconds, and its workers and database 10.
+      # On shutdown, the server waits 20 seconds for open requests, and 10 for its workers and database.
       terminationGracePeriodSeconds: 40
       topologySpreadConstraints:
         - maxSkew: 1

@@ -1,5 +1,5 @@
 {{- if gt (int .Values.replicas) 1 }}
-# Keeps one process answering while nodes are drained.
+# Keeps a pod available while nodes are drained.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

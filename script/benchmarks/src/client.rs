@@ -1,4 +1,4 @@
-//! A connection that is kept open, so that a call costs little beside its answer.
+//! A keep-alive HTTP client with minimal overhead per request.
 
 use anyhow::{Context, Result, bail};
 use http_body_util::{BodyExt, Full};
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use std::net::SocketAddr;
 use tokio::net::TcpStream;
 
-/// The header that says who calls: a cookie or a token.
+/// An authentication header: a session cookie or a bearer token.
 #[derive(Clone, Debug)]
 pub struct Caller(HeaderName, HeaderValue);
 
@@ -23,12 +23,11 @@ impl Caller {
     }
 }
 
-/// An answer whose body has arrived.
-pub type Answer = Response<Bytes>;
+/// A response with its complete body.
+pub type HttpResponse = Response<Bytes>;
 
-/// The body as JSON.
-pub fn json_of(answer: &Answer) -> Result<Value> {
-    Ok(serde_json::from_slice(answer.body())?)
+pub fn json_of(response: &HttpResponse) -> Result<Value> {
+    Ok(serde_json::from_slice(response.body())?)
 }
 
 pub struct Client {
@@ -45,23 +44,23 @@ impl Client {
         Ok(Self { sender, host: HeaderValue::try_from(address.to_string())? })
     }
 
-    /// Pages, scripts and `/healthz` as a browser gets them, compressed; JSON as a pipeline does, as it is.
-    pub async fn get(&mut self, path: &str, who: Option<&Caller>) -> Result<Answer> {
-        self.send(Method::GET, path, who, !path.starts_with("/api/"), None).await
+    /// Requests compression for pages, scripts and `/healthz`, like a browser, but not for the API, like a pipeline.
+    pub async fn get(&mut self, path: &str, caller: Option<&Caller>) -> Result<HttpResponse> {
+        self.send(Method::GET, path, caller, !path.starts_with("/api/"), None).await
     }
 
-    /// A page as text.
-    pub async fn text(&mut self, path: &str, who: Option<&Caller>) -> Result<String> {
-        let answer = self.send(Method::GET, path, who, false, None).await?;
-        Ok(String::from_utf8_lossy(answer.body()).into_owned())
+    /// Fetches a page without compression and returns its text.
+    pub async fn text(&mut self, path: &str, caller: Option<&Caller>) -> Result<String> {
+        let response = self.send(Method::GET, path, caller, false, None).await?;
+        Ok(String::from_utf8_lossy(response.body()).into_owned())
     }
 
-    pub async fn post(&mut self, path: &str, who: Option<&Caller>, body: &Value) -> Result<Answer> {
-        self.send(Method::POST, path, who, false, Some(body)).await
+    pub async fn post(&mut self, path: &str, caller: Option<&Caller>, body: &Value) -> Result<HttpResponse> {
+        self.send(Method::POST, path, caller, false, Some(body)).await
     }
 
-    pub async fn delete(&mut self, path: &str, who: Option<&Caller>) -> Result<Answer> {
-        self.send(Method::DELETE, path, who, false, None).await
+    pub async fn delete(&mut self, path: &str, caller: Option<&Caller>) -> Result<HttpResponse> {
+        self.send(Method::DELETE, path, caller, false, None).await
     }
 
     /// Opens a stream of server-sent events.
@@ -69,32 +68,32 @@ impl Client {
         let request = Request::get(path).header(HOST, &self.host).header(name, value);
         let request = request.header(ACCEPT, "text/event-stream").body(Full::default())?;
         self.sender.ready().await?;
-        let answer = self.sender.send_request(request).await?;
-        if !answer.status().is_success() {
-            bail!("GET {path} answered {}", answer.status());
+        let response = self.sender.send_request(request).await?;
+        if !response.status().is_success() {
+            bail!("GET {path} answered {}", response.status());
         }
-        Ok(answer.into_body())
+        Ok(response.into_body())
     }
 
     pub async fn sign_in(&mut self, email: &str, password: &str) -> Result<Caller> {
         let body = json!({ "email": email, "password": password });
-        let answer = self.post("/api/v1/session", None, &body).await?;
-        let cookie = answer.headers().get(SET_COOKIE).context("signing in set no cookie")?.to_str()?;
+        let response = self.post("/api/v1/session", None, &body).await?;
+        let cookie = response.headers().get(SET_COOKIE).context("signing in set no cookie")?.to_str()?;
         let cookie = cookie.split(';').next().unwrap_or_default();
         Ok(Caller(COOKIE, HeaderValue::try_from(cookie)?))
     }
 
-    /// Anything but success is an error: what fails at once must not count as fast.
+    /// Fails on any non-2xx status, so that a quick failure doesn't count as a fast response.
     async fn send(
         &mut self,
         method: Method,
         path: &str,
-        who: Option<&Caller>,
+        caller: Option<&Caller>,
         compressed: bool,
         body: Option<&Value>,
-    ) -> Result<Answer> {
+    ) -> Result<HttpResponse> {
         let mut request = Request::builder().method(method.clone()).uri(path).header(HOST, self.host.clone());
-        if let Some(Caller(name, value)) = who {
+        if let Some(Caller(name, value)) = caller {
             request = request.header(name.clone(), value.clone());
         }
         if compressed {

@@ -1,6 +1,6 @@
-//! The demo organization that the server makes itself, with what the measurements need beside it.
+//! The server's demo organization, extended with the data that the benchmarks need.
 
-use crate::client::{Answer, Caller, Client, json_of};
+use crate::client::{Caller, Client, HttpResponse, json_of};
 use crate::postgres;
 use crate::server::Server;
 use anyhow::{Context, Result};
@@ -10,14 +10,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Who calls: approvers of two teams, the administrator and the auditor.
+/// The members that the benchmarks log in as: approvers from two teams, the admin and the auditor.
 const PEOPLE: [&str; 4] = ["marcus", "priya", "ruth", "sofia"];
 
-/// How many environments there are to open requests for. A newer request for the same target replaces an older one, so
-/// each client needs its own.
+/// The number of benchmark environments. Each client needs its own, because a newer request supersedes an older one for
+/// the same target.
 pub const ENVIRONMENTS: usize = 16;
 
-/// A database that is copied for each measurement, and who can use it.
+/// A template database that each benchmark copies, and the credentials for it.
 pub struct Demo {
     program: PathBuf,
     database: PathBuf,
@@ -29,18 +29,18 @@ pub struct Demo {
     pub member: String,
     /// The id of a request that waits for its second approval.
     pub pending: String,
-    /// The id of an approved one.
+    /// The id of an approved request.
     pub approved: String,
 }
 
 impl Demo {
-    /// Lets the server make its demo, and ends it. Sessions stay valid in every copy.
+    /// Runs the server once to create the demo data. The login sessions stay valid in every copy.
     pub async fn make(program: &Path, folder: &Path, name: &str) -> Result<Self> {
         let database = folder.join(format!("{name}.db"));
         let mut command = Command::new(program);
         command.args(["demo", "--listen", "127.0.0.1:0", "--database"]).arg(&database);
         let server = Server::start(&mut command, &folder.join(format!("{name}.log")))?;
-        let secret = server.greeting.lines().find_map(|line| line.strip_prefix("API token"));
+        let secret = server.startup_output.lines().find_map(|line| line.strip_prefix("API token"));
         let token = Caller::token(secret.context("the demo printed no API token")?.trim())?;
 
         let mut client = Client::connect(server.address).await?;
@@ -49,7 +49,8 @@ impl Demo {
             let email = format!("{person}@northwind.example");
             people.insert(person, client.sign_in(&email, "northwind-demo").await?);
         }
-        let environment = protect(&mut client, &people["marcus"], [&people["priya"], &people["sofia"]]).await?;
+        let environment =
+            set_up_environments(&mut client, &people["marcus"], [&people["priya"], &people["sofia"]]).await?;
         let members = json_of(&client.get("/api/v1/members?limit=1", Some(&people["marcus"])).await?)?;
         let mut demo = Self {
             program: program.to_owned(),
@@ -71,7 +72,7 @@ impl Demo {
         }
         drop(client);
         server.stop()?;
-        // Release 0.1.0 leaves its last writes in SQLite's log, which isn't copied.
+        // Release 0.1.0 leaves its last writes in the WAL file, which isn't copied.
         rusqlite::Connection::open(&demo.database)?.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
         Ok(demo)
     }
@@ -80,18 +81,17 @@ impl Demo {
         self.people.get(name)
     }
 
-    /// Copies the database.
     pub fn copy(&self, to: &Path) -> Result<()> {
         fs::copy(&self.database, to).with_context(|| format!("{} can't be written", to.display()))?;
         Ok(())
     }
 
-    /// Serves a copy of the database with the settings that a server has by itself, but for the limit on tokens.
+    /// Starts a server on a copy of the database, with default settings except that tokens have no rate limit.
     pub fn serve(&self, database: &Path) -> Result<Server> {
         self.serve_at(&format!("sqlite://{}", database.display()), &database.with_extension("log"))
     }
 
-    /// The same after moving the copy to PostgreSQL.
+    /// Migrates the copy to PostgreSQL and starts a server on it.
     pub fn serve_on_postgres(&self, database: &Path, postgres: &str) -> Result<Server> {
         self.serve_at(&postgres::copy(&self.program, database, postgres)?, &database.with_extension("postgres.log"))
     }
@@ -102,8 +102,8 @@ impl Demo {
         Server::start(command.arg(address), log)
     }
 
-    /// The pipeline opens a request that needs two approvals.
-    pub async fn open(&self, client: &mut Client, environment: usize) -> Result<Answer> {
+    /// Opens a request that needs two approvals, with the pipeline's token.
+    pub async fn open(&self, client: &mut Client, environment: usize) -> Result<HttpResponse> {
         let body = json!({
             "action": "release.deploy",
             "target": { "project": "api", "environment": format!("bench-{environment}") },
@@ -113,24 +113,24 @@ impl Demo {
         client.post("/api/v1/requests", Some(&self.token), &body).await
     }
 
-    pub async fn review(&self, client: &mut Client, id: &str, person: &str, verdict: &str) -> Result<Answer> {
+    pub async fn review(&self, client: &mut Client, id: &str, person: &str, verdict: &str) -> Result<HttpResponse> {
         let path = format!("/api/v1/requests/{id}/reviews");
         client.post(&path, self.person(person), &json!({ "verdict": verdict, "comment": "Looks right" })).await
     }
 }
 
-/// The `id` in an answer.
-pub fn id_of(answer: &Answer) -> Result<String> {
-    Ok(json_of(answer)?["id"].as_str().context("an answer has no id")?.to_owned())
+/// Returns the `id` field of a JSON response.
+pub fn id_of(response: &HttpResponse) -> Result<String> {
+    Ok(json_of(response)?["id"].as_str().context("an answer has no id")?.to_owned())
 }
 
-/// Creates the environments and binds the demo's Production Deploy Gate to them. Unbinds the policy that applies at
-/// night and on weekends alone, so that the time of day changes nothing. Gives the id of the first environment.
-async fn protect(client: &mut Client, admin: &Caller, approvers: [&Caller; 2]) -> Result<String> {
+/// Creates the environments and binds the demo's Production Deploy Gate to them. Unbinds the off-hours policy, so that
+/// results don't depend on the time of day. Returns the id of the first environment.
+async fn set_up_environments(client: &mut Client, admin: &Caller, approvers: [&Caller; 2]) -> Result<String> {
     let bindings = json_of(&client.get("/api/v1/policy-bindings?limit=200", Some(admin)).await?)?;
-    let at_night = binding(&bindings, "Off-Hours Change Gate")?["id"].as_str().unwrap_or_default();
-    let unbound = client.delete(&format!("/api/v1/policy-bindings/{at_night}?reason=Measuring"), Some(admin)).await?;
-    // In the demo of 0.1.0, policies protect their bindings.
+    let off_hours = binding(&bindings, "Off-Hours Change Gate")?["id"].as_str().unwrap_or_default();
+    let unbound = client.delete(&format!("/api/v1/policy-bindings/{off_hours}?reason=Measuring"), Some(admin)).await?;
+    // In the demo of 0.1.0, unbinding needs approval.
     if let Some(request) = json_of(&unbound).ok().filter(|answer| answer["outcome"] == "pending") {
         let path = format!("/api/v1/requests/{}/reviews", request["request"].as_str().unwrap_or_default());
         for approver in approvers {
@@ -151,7 +151,7 @@ async fn protect(client: &mut Client, admin: &Caller, approvers: [&Caller; 2]) -
     first.context("there are no environments")
 }
 
-/// A binding of the policy with this name.
+/// Finds a binding by its policy's name.
 fn binding<'a>(bindings: &'a Value, policy: &str) -> Result<&'a Value> {
     let mut all = bindings["items"].as_array().into_iter().flatten();
     all.find(|binding| binding["policy"]["name"] == policy).with_context(|| format!("{policy} isn't bound"))

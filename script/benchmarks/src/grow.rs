@@ -1,4 +1,4 @@
-//! Makes an organization larger, straight in its database: what people would do in years.
+//! Grows an organization to a given size by inserting rows directly into its database.
 
 use anyhow::{Context, Result};
 use governance::audit::{Hash, Seal, SealedEntry, link};
@@ -12,7 +12,7 @@ use std::path::Path;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// How much an organization holds.
+/// The number of members, requests and events in an organization.
 #[derive(Clone, Copy, Debug)]
 pub struct Size {
     pub members: i64,
@@ -21,8 +21,8 @@ pub struct Size {
     pub events: i64,
 }
 
-/// The tables that belong to a request, and the column that names it.
-const OF_REQUEST: [(&str, &str); 6] = [
+/// The tables with rows for a request, each with the column that holds the request's id.
+const REQUEST_TABLES: [(&str, &str); 6] = [
     ("requests", "id"),
     ("payloads", "request_id"),
     ("request_places", "request_id"),
@@ -31,17 +31,17 @@ const OF_REQUEST: [(&str, &str); 6] = [
     ("reviews", "request_id"),
 ];
 
-/// What ties a request to another one, or to a moment: a copy has none of it.
-const LEFT_OUT: [&str; 4] = ["aim", "next_reminder_at", "resubmission_number", "resubmission_of"];
+/// Columns that refer to another request or to a point in time. They are NULL in copies.
+const CLEARED_COLUMNS: [&str; 4] = ["aim", "next_reminder_at", "resubmission_number", "resubmission_of"];
 
-/// Requests that were decided by approvals, and those that won't expire during a measurement.
+/// SQL conditions for the requests to copy: decided without break-glass, or pending for at least three more days.
 const DECIDED: &str = "state IN ('succeeded', 'rejected', 'cancelled', 'failed') AND session_id IS NULL";
 const PENDING: &str = "state = 'pending' AND deadline > strftime('%Y-%m-%dT%H:%M:%S', 'now', '+3 days')";
 
-/// Fills a copy of the demo's database, which no server uses, up to a size.
+/// Grows a copy of the demo database to `size`. No server must be using the file.
 pub fn grow(database: &Path, size: Size) -> Result<()> {
     let connection = Connection::open(database)?;
-    // Nothing is lost if this is interrupted: the file is a copy.
+    // The file is a disposable copy, so durability doesn't matter.
     connection.execute_batch("PRAGMA journal_mode = OFF")?;
     connection
         .execute_batch("PRAGMA synchronous = OFF; PRAGMA foreign_keys = OFF; PRAGMA cache_size = -500000; BEGIN")?;
@@ -56,21 +56,21 @@ pub fn grow(database: &Path, size: Size) -> Result<()> {
     let decided = size.decided - count("requests WHERE state <> 'pending'")?;
     let events = size.events - count("events WHERE TRUE")?;
 
-    // Made anew at the end, which is faster than keeping them true row by row.
+    // Rebuilding the indexes at the end is faster than updating them for each row.
     let indexes = indexes(&connection)?;
     for (name, _) in &indexes {
         connection.execute_batch(&format!("DROP INDEX \"{name}\""))?;
     }
-    let most = members.max(pending).max(decided).max(1);
+    let max_count = members.max(pending).max(decided).max(1);
     connection.execute_batch(&format!(
         "CREATE TEMP TABLE numbers AS
-           WITH RECURSIVE up(n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM up WHERE n < {most}) SELECT n FROM up;
+           WITH RECURSIVE up(n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM up WHERE n < {max_count}) SELECT n FROM up;
          CREATE TEMP TABLE copies (number INTEGER PRIMARY KEY, source BLOB NOT NULL, id BLOB NOT NULL);"
     ))?;
     add_members(&connection, organization, members)?;
-    // The history first: pending requests are the newest.
-    choose(&connection, organization, DECIDED, decided)?;
-    choose(&connection, organization, PENDING, pending)?;
+    // Plan decided requests first, so that the pending ones are the newest.
+    plan_copies(&connection, organization, DECIDED, decided)?;
+    plan_copies(&connection, organization, PENDING, pending)?;
     copy_requests(&connection, organization)?;
     add_events(&connection, organization, events)?;
     for (_, statement) in &indexes {
@@ -78,7 +78,7 @@ pub fn grow(database: &Path, size: Size) -> Result<()> {
     }
     connection.execute_batch("COMMIT")?;
     connection.close().map_err(|(_, error)| error)?;
-    // Otherwise the system would write while calls are measured.
+    // Flush now, so that the kernel doesn't write during the measurement.
     File::open(database)?.sync_all()?;
     Ok(())
 }
@@ -90,12 +90,12 @@ fn indexes(connection: &Connection) -> Result<Vec<(String, String)>> {
     Ok(rows.collect::<rusqlite::Result<_>>()?)
 }
 
-/// An id for the row `number`, in SQL. Those of a kind count up, as those that the server gives do.
+/// Returns the SQL expression for the id of row `number`. Ids of one kind ascend, like those that the server generates.
 fn id(kind: u8, number: &str) -> String {
     format!("unhex(printf('01a00000000070{kind:02x}8%015x', {number}))")
 }
 
-/// Each has the role `member` and is in two teams. There is a team for every ten members.
+/// Adds members, each with the role `member` and two teams, and one team for every ten members.
 fn add_members(connection: &Connection, organization: Uuid, count: i64) -> Result<()> {
     if count < 1 {
         return Ok(());
@@ -145,8 +145,8 @@ fn add_members(connection: &Connection, organization: Uuid, count: i64) -> Resul
     Ok(())
 }
 
-/// Notes which requests are copied, each in turn, and the numbers and ids of the copies.
-fn choose(connection: &Connection, organization: Uuid, which: &str, count: i64) -> Result<()> {
+/// Adds `count` rows to the table `copies`, cycling through the requests that match `condition`.
+fn plan_copies(connection: &Connection, organization: Uuid, condition: &str, count: i64) -> Result<()> {
     let first: i64 = connection.query_row(
         "SELECT max(request_sequence, coalesce((SELECT max(number) FROM copies), 0)) FROM organizations WHERE id = ?1",
         [organization],
@@ -157,7 +157,7 @@ fn choose(connection: &Connection, organization: Uuid, which: &str, count: i64) 
         &format!(
             "WITH sources AS (
                SELECT id, row_number() OVER (ORDER BY number) - 1 AS place, count(*) OVER () AS all_of_them
-               FROM requests WHERE organization_id = ?1 AND {which}
+               FROM requests WHERE organization_id = ?1 AND {condition}
              )
              INSERT INTO copies (number, source, id)
              SELECT ?2 + n, sources.id, {id} FROM numbers JOIN sources ON place = n % all_of_them WHERE n <= ?3"
@@ -168,13 +168,13 @@ fn choose(connection: &Connection, organization: Uuid, which: &str, count: i64) 
 }
 
 fn copy_requests(connection: &Connection, organization: Uuid) -> Result<()> {
-    for (table, key) in OF_REQUEST {
+    for (table, key) in REQUEST_TABLES {
         let mut statement = connection.prepare("SELECT name FROM pragma_table_info(?1)")?;
         let columns: Vec<String> = statement.query_map([table], |row| row.get(0))?.collect::<rusqlite::Result<_>>()?;
         let values = columns.iter().map(|column| match column.as_str() {
             column if column == key => "copies.id".to_owned(),
             "number" => "copies.number".to_owned(),
-            column if LEFT_OUT.contains(&column) => "NULL".to_owned(),
+            column if CLEARED_COLUMNS.contains(&column) => "NULL".to_owned(),
             column => format!("old.\"{column}\""),
         });
         let values: Vec<String> = values.collect();
@@ -184,7 +184,7 @@ fn copy_requests(connection: &Connection, organization: Uuid) -> Result<()> {
             values.join(", ")
         ))?;
     }
-    // The demo's people are notified of what waits for them, so their bells count thousands.
+    // Copy the notifications too, so that the demo's members have thousands of unread ones.
     connection.execute_batch(
         "INSERT INTO notifications (id, organization_id, member_id, request_id, kind, at)
          SELECT randomblob(16), organization_id, member_id, copies.id, kind, at
@@ -198,12 +198,12 @@ fn copy_requests(connection: &Connection, organization: Uuid) -> Result<()> {
     Ok(())
 }
 
-/// What an event says, whichever request it is about.
-struct Told {
+/// The parts of an event that are reused for each copy of its request.
+struct EventTemplate {
     actor: Option<Uuid>,
     token: Option<Uuid>,
     kind: String,
-    /// What follows the number of the request.
+    /// The subject without the leading request number.
     subject: String,
     happening: String,
     detail: Value,
@@ -212,7 +212,7 @@ struct Told {
     cluster: Option<Uuid>,
 }
 
-impl Told {
+impl EventTemplate {
     fn read(row: &Row<'_>) -> rusqlite::Result<Self> {
         let (subject, happening): (String, String) = (row.get("subject")?, row.get("happening")?);
         let mut read: Value = serde_json::from_str(&happening).unwrap_or_default();
@@ -230,16 +230,17 @@ impl Told {
     }
 }
 
-/// Gives each copy its share of events: those of its source, again from the first where there are fewer. They go on with
-/// the log's hash chain, since the server verifies it and would warn on every page. One a second, up to the newest event.
+/// Spreads `count` events over the copies, cycling through each source request's events. They continue the hash chain,
+/// or the server would show a warning on every page. Events are one second apart and end at the time of the newest
+/// event.
 fn add_events(connection: &Connection, organization: Uuid, count: i64) -> Result<()> {
-    let mut told: HashMap<Uuid, Vec<Told>> = HashMap::new();
+    let mut templates_by_request: HashMap<Uuid, Vec<EventTemplate>> = HashMap::new();
     let mut statement = connection.prepare(
         "SELECT * FROM events WHERE request_id IN (SELECT source FROM copies) AND session_id IS NULL ORDER BY sequence",
     )?;
     let mut rows = statement.query([])?;
     while let Some(row) = rows.next()? {
-        told.entry(row.get("request_id")?).or_default().push(Told::read(row)?);
+        templates_by_request.entry(row.get("request_id")?).or_default().push(EventTemplate::read(row)?);
     }
     let mut statement = connection.prepare("SELECT number, source, id FROM copies ORDER BY number")?;
     let copies = statement.query_map([], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)))?;
@@ -266,31 +267,31 @@ fn add_events(connection: &Connection, organization: Uuid, count: i64) -> Result
     let all = i64::try_from(copies.len())?;
     let mut written = 0;
     for (place, (number, source, request)) in (1..).zip(&copies) {
-        let told = told.get(source).context("a request without events")?;
-        for told in told.iter().cycle().take(usize::try_from(count * place / all - written)?) {
+        let templates = templates_by_request.get(source).context("a request without events")?;
+        for template in templates.iter().cycle().take(usize::try_from(count * place / all - written)?) {
             written += 1;
             let sequence = last + written;
             let at = newest - Duration::from_secs(u64::try_from(count - written)?);
             let target = Target {
-                project: told.project.map(ProjectId),
-                environment: told.environment.map(EnvironmentId),
-                cluster: told.cluster.map(ClusterId),
+                project: template.project.map(ProjectId),
+                environment: template.environment.map(EnvironmentId),
+                cluster: template.cluster.map(ClusterId),
             };
             let entry = SealedEntry {
-                actor: told.actor.map(MemberId),
+                actor: template.actor.map(MemberId),
                 at,
-                detail: told.detail.clone(),
+                detail: template.detail.clone(),
                 id: EventId(Uuid::now_v7()),
-                kind: told.kind.clone(),
+                kind: template.kind.clone(),
                 organization: OrganizationId(organization),
                 prominent: false,
                 request: Some(RequestId(*request)),
                 sequence: u64::try_from(sequence)?,
                 session: None,
-                subject: format!("#{number} {}", told.subject),
+                subject: format!("#{number} {}", template.subject),
                 target: (target != Target::ORGANIZATION).then_some(target),
-                token: told.token.map(TokenId),
-                // The column of salts stays empty, as in events from before there were any.
+                token: template.token.map(TokenId),
+                // The salt column stays empty, as in events that predate salts.
                 seal: Seal::Plain,
             };
             hash = link(hash, entry.digest());
@@ -299,15 +300,15 @@ fn add_events(connection: &Connection, organization: Uuid, count: i64) -> Result
                 organization,
                 sequence,
                 at.to_rfc3339(),
-                told.actor,
-                told.token,
-                told.kind,
+                template.actor,
+                template.token,
+                template.kind,
                 entry.subject,
                 request,
-                told.happening,
-                told.project,
-                told.environment,
-                told.cluster,
+                template.happening,
+                template.project,
+                template.environment,
+                template.cluster,
                 hash.to_string(),
             ])?;
         }

@@ -1,4 +1,4 @@
-//! The same calls in a small organization and in a large one.
+//! Compares the latency of the same calls in a small and a large organization.
 
 use crate::client::{Client, json_of};
 use crate::demo::{Demo, id_of};
@@ -13,22 +13,22 @@ use std::time::{Duration, Instant};
 const SMALL: Size = Size { members: 12, pending: 100, decided: 1_000, events: 10_000 };
 const LARGE: Size = Size { members: 2_000, pending: 10_000, decided: 100_000, events: 1_000_000 };
 
-/// The goal: a call takes at most so many times as long in the large one.
-const MOST: f64 = 1.5;
+/// The goal: the maximum ratio of a call's latency in the large organization to that in the small one.
+const MAX_RATIO: f64 = 1.5;
 
-/// How often each call is made before it counts, and then.
-const WARM_UP: usize = 5;
+/// The number of unmeasured rounds before the measured ones.
+const WARM_UP_ROUNDS: usize = 5;
 const ROUNDS: usize = 60;
 
-/// How long the server may take to count the events of the large one.
-const COUNTING_SECONDS: u32 = 1_200;
+/// The time limit for the server to aggregate the large organization's events for insights.
+const INSIGHTS_TIMEOUT_SECONDS: u32 = 1_200;
 
-/// How long a server is used before its memory is measured.
-const USED_MINUTES: u64 = 10;
+/// The duration of the load before the memory is measured.
+const LOAD_MINUTES: u64 = 10;
 
 enum Call {
     Get {
-        who: &'static str,
+        person: &'static str,
         path: String,
     },
     Open,
@@ -36,54 +36,54 @@ enum Call {
     Review,
 }
 
-/// A server with an organization of some size.
-struct Side {
+/// A running server with a small or large organization.
+struct Instance {
     server: Server,
     client: Client,
-    /// The request that was opened last.
-    opened: String,
+    /// The id of the most recently opened request.
+    last_request: String,
 }
 
-impl Side {
-    async fn of(server: Server) -> Result<Self> {
+impl Instance {
+    async fn new(server: Server) -> Result<Self> {
         server.settle().await?;
-        Ok(Self { client: Client::connect(server.address).await?, server, opened: String::new() })
+        Ok(Self { client: Client::connect(server.address).await?, server, last_request: String::new() })
     }
 }
 
 pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
     let (small, large) = (folder.join("small.db"), folder.join("large.db"));
-    let first = side(demo, &large, LARGE).await?;
-    compare(demo, "SQLite", [side(demo, &small, SMALL).await?, first]).await?;
+    let large_instance = start_grown(demo, &large, LARGE).await?;
+    compare(demo, "SQLite", [start_grown(demo, &small, SMALL).await?, large_instance]).await?;
     let Some(postgres) = postgres else { return Ok(()) };
     eprintln!("Copying both organizations to PostgreSQL");
-    let first = Side::of(demo.serve_on_postgres(&large, postgres)?).await?;
-    compare(demo, "PostgreSQL", [Side::of(demo.serve_on_postgres(&small, postgres)?).await?, first]).await
+    let large_instance = Instance::new(demo.serve_on_postgres(&large, postgres)?).await?;
+    compare(demo, "PostgreSQL", [Instance::new(demo.serve_on_postgres(&small, postgres)?).await?, large_instance]).await
 }
 
-/// Prints the times of the small side and the large one, and ends their servers.
-async fn compare(demo: &Demo, database: &str, mut sides: [Side; 2]) -> Result<()> {
+/// Prints the latencies of the small and the large instance, and stops their servers.
+async fn compare(demo: &Demo, database: &str, mut instances: [Instance; 2]) -> Result<()> {
     let calls = calls(demo);
-    let mut took = vec![[Vec::new(), Vec::new()]; calls.len()];
-    for round in 0..WARM_UP + ROUNDS {
-        for ((_, call), took) in calls.iter().zip(&mut took) {
-            // In turn, so that a machine whose speed changes slows both.
-            for (side, took) in sides.iter_mut().zip(took) {
-                let time = make(call, demo, side).await?;
-                if round >= WARM_UP {
-                    took.push(milliseconds(time));
+    let mut samples = vec![[Vec::new(), Vec::new()]; calls.len()];
+    for round in 0..WARM_UP_ROUNDS + ROUNDS {
+        for ((_, call), samples) in calls.iter().zip(&mut samples) {
+            // Alternate between the instances, so that changes in machine speed affect both.
+            for (instance, samples) in instances.iter_mut().zip(samples) {
+                let time = time_call(call, demo, instance).await?;
+                if round >= WARM_UP_ROUNDS {
+                    samples.push(milliseconds(time));
                 }
             }
         }
     }
     let mut rows = Vec::new();
-    for ((name, _), took) in calls.iter().zip(took) {
-        let [small, large] = took.map(median);
+    for ((name, _), samples) in calls.iter().zip(samples) {
+        let [small, large] = samples.map(median);
         rows.push(row(name, small, large));
     }
     let title = format!(
         "Growth on {database}: milliseconds for a call, median of {ROUNDS}. {} members, {} pending and {} decided \
-         requests, {} events; then {}, {}, {} and {}. The goal is {MOST} times at most.",
+         requests, {} events; then {}, {}, {} and {}. The goal is {MAX_RATIO} times at most.",
         SMALL.members,
         SMALL.pending,
         SMALL.decided,
@@ -94,32 +94,32 @@ async fn compare(demo: &Demo, database: &str, mut sides: [Side; 2]) -> Result<()
         LARGE.events
     );
     print_table(&title, &["call", "small", "large", "ratio", "goal"], &rows);
-    sides.into_iter().try_for_each(|side| side.server.stop())
+    instances.into_iter().try_for_each(|instance| instance.server.stop())
 }
 
-/// The memory that the server of the large organization holds after it was used for a while.
+/// Prints the memory usage of the large organization's server after a period of load.
 pub async fn memory(demo: &Demo, folder: &Path) -> Result<()> {
-    let mut side = side(demo, &folder.join("memory.db"), LARGE).await?;
+    let mut instance = start_grown(demo, &folder.join("memory.db"), LARGE).await?;
     let (calls, start) = (calls(demo), Instant::now());
-    while start.elapsed() < Duration::from_mins(USED_MINUTES) {
+    while start.elapsed() < Duration::from_mins(LOAD_MINUTES) {
         for (_, call) in &calls {
-            make(call, demo, &mut side).await?;
+            time_call(call, demo, &mut instance).await?;
         }
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
-    let title = format!("Memory: MB with {} members after {USED_MINUTES} minutes of use.", LARGE.members);
-    print_table(&title, &["data", "program"], &[side.server.memory()?.map(|size| format!("{size:.0}")).into()]);
+    let title = format!("Memory: MB with {} members after {LOAD_MINUTES} minutes of use.", LARGE.members);
+    print_table(&title, &["data", "program"], &[instance.server.memory()?.map(|size| format!("{size:.0}")).into()]);
     Ok(())
 }
 
 fn row(name: &str, small: f64, large: f64) -> Vec<String> {
     let ratio = large / small;
-    let goal = if ratio > MOST { "missed" } else { "met" };
+    let goal = if ratio > MAX_RATIO { "missed" } else { "met" };
     vec![name.to_owned(), format!("{small:.1}"), format!("{large:.1}"), format!("{ratio:.2}"), goal.to_owned()]
 }
 
 fn calls(demo: &Demo) -> Vec<(&'static str, Call)> {
-    let get = |who, path: String| Call::Get { who, path };
+    let get = |person, path: String| Call::Get { person, path };
     let simulated = "actor=ethan@northwind.example&action=release.deploy&environment";
     vec![
         ("inbox", get("sofia", "/approvals".to_owned())),
@@ -149,50 +149,49 @@ fn calls(demo: &Demo) -> Vec<(&'static str, Call)> {
     ]
 }
 
-async fn side(demo: &Demo, database: &Path, size: Size) -> Result<Side> {
+async fn start_grown(demo: &Demo, database: &Path, size: Size) -> Result<Instance> {
     eprintln!("Growing an organization to {} events", size.events);
     demo.copy(database)?;
     grow(database, size)?;
     let server = demo.serve(database)?;
     let mut client = Client::connect(server.address).await?;
-    // The server does so by itself within a minute, but then it would read the whole log while calls are measured.
+    // Verify the log now. Otherwise the server would do it within a minute, during the measurement.
     let verified = client.post("/api/v1/audit-events/verification", demo.person("ruth"), &json!({})).await?;
     let verified = json_of(&verified)?;
     ensure!(verified["status"] == "intact", "the copied events don't continue the log: {verified}");
-    counted(&mut client, demo).await?;
-    Side::of(server).await
+    wait_for_insights(&mut client, demo).await?;
+    Instance::new(server).await
 }
 
-/// Waits until the server has counted the copied events for insights, which takes it some minutes.
-async fn counted(client: &mut Client, demo: &Demo) -> Result<()> {
-    for _ in 0..COUNTING_SECONDS {
+/// Waits until the server has aggregated the copied events for insights, which takes a few minutes.
+async fn wait_for_insights(client: &mut Client, demo: &Demo) -> Result<()> {
+    for _ in 0..INSIGHTS_TIMEOUT_SECONDS {
         if json_of(&client.get("/api/v1/insights", demo.person("ruth")).await?)?["counting"] == false {
             return Ok(());
         }
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
-    bail!("the events were not counted within {COUNTING_SECONDS} seconds")
+    bail!("the events were not counted within {INSIGHTS_TIMEOUT_SECONDS} seconds")
 }
 
-/// Makes a call and gives the time that it took.
-async fn make(call: &Call, demo: &Demo, side: &mut Side) -> Result<Duration> {
+async fn time_call(call: &Call, demo: &Demo, instance: &mut Instance) -> Result<Duration> {
     let start = Instant::now();
     match call {
-        Call::Get { who, path } => {
-            side.client.get(path, demo.person(who)).await?;
+        Call::Get { person, path } => {
+            instance.client.get(path, demo.person(person)).await?;
             Ok(start.elapsed())
         }
         Call::Open => {
-            let answer = demo.open(&mut side.client, 2).await?;
+            let answer = demo.open(&mut instance.client, 2).await?;
             let took = start.elapsed();
-            side.opened = id_of(&answer)?;
+            instance.last_request = id_of(&answer)?;
             Ok(took)
         }
         Call::Review => {
-            demo.review(&mut side.client, &side.opened, "priya", "approve").await?;
+            demo.review(&mut instance.client, &instance.last_request, "priya", "approve").await?;
             let took = start.elapsed();
-            // So that none is pending when the next one is opened.
-            demo.review(&mut side.client, &side.opened, "sofia", "reject").await?;
+            // Close the request, so that it isn't pending when the next one is opened.
+            demo.review(&mut instance.client, &instance.last_request, "sofia", "reject").await?;
             Ok(took)
         }
     }

@@ -1,5 +1,5 @@
-//! Measures how fast Countersign is. `script/bench` builds this and starts it; docs/performance.md says what the figures
-//! mean. Everything runs on this machine, and every figure stands beside another one of the same run.
+//! The benchmark runner, which `script/bench` builds and starts. docs/performance.md explains the results. Everything
+//! runs locally, and each result is compared with a baseline from the same run.
 
 mod client;
 mod demo;
@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 #[derive(Parser)]
 struct Options {
-    /// What to measure; everything when absent
+    /// The benchmarks to run; all by default
     groups: Vec<Group>,
     /// The server program
     #[arg(long)]
@@ -30,7 +30,7 @@ struct Options {
     /// The server program of an earlier release, to compare throughput and reads with
     #[arg(long)]
     previous: Option<PathBuf>,
-    /// A temporary PostgreSQL, without the name of a database, to measure growth and waiting there too
+    /// The URL of a temporary PostgreSQL server, without a database name, to also run growth and waiting there
     #[arg(long)]
     postgres: Option<String>,
     /// An empty folder for databases

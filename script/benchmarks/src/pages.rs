@@ -1,4 +1,4 @@
-//! What a browser loads to run a page: its scripts and wasm, compressed. And what it loads later, for the next page.
+//! Measures the compressed size of the scripts and wasm that each page loads or prefetches.
 
 use crate::client::Client;
 use crate::demo::Demo;
@@ -27,12 +27,12 @@ pub async fn measure(demo: &Demo, folder: &Path) -> Result<()> {
     ];
     let mut rows = Vec::new();
     for (name, page) in pages {
-        let who = demo.person("marcus");
-        let html = client.text(page, who).await?;
+        let caller = demo.person("marcus");
+        let html = client.text(page, caller).await?;
         let prefetched = prefetched(&html);
         let (mut scripts, mut wasm, mut later) = (0, 0, 0);
         for file in files(&html) {
-            let size = client.get(&file, who).await?.body().len();
+            let size = client.get(&file, caller).await?.body().len();
             if prefetched.contains(&file) {
                 later += size;
             } else if file.contains(".wasm") {
@@ -53,14 +53,14 @@ pub async fn measure(demo: &Demo, folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The files that `public/prefetch-wasm.js` loads once the page is idle. The page reacts without them.
+/// Returns the files that `public/prefetch-wasm.js` loads when the page is idle. The page works without them.
 fn prefetched(html: &str) -> BTreeSet<String> {
     let template =
         html.split_once(r#"<template id="wasm-files">"#).and_then(|(_, rest)| rest.split_once("</template>"));
     template.map(|(links, _)| files(links)).unwrap_or_default()
 }
 
-/// The addresses of scripts and wasm that a page names, in attributes or in a script of its own.
+/// Returns the paths of the scripts and wasm files in a page's attributes and inline scripts.
 fn files(html: &str) -> BTreeSet<String> {
     let quoted = html.split(['"', '\'']).filter(|text| !text.contains(char::is_whitespace));
     let files = quoted.filter(|text| {

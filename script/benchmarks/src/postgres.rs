@@ -4,14 +4,14 @@ use anyhow::{Context, Result, ensure};
 use std::path::Path;
 use std::process::Command;
 
-/// Copies the file to a new database with its name, and gives the address of that. No server uses the file.
+/// Copies the file to a new database of the same name and returns its URL. No server must be using the file.
 pub fn copy(program: &Path, file: &Path, postgres: &str) -> Result<String> {
     let name = file.file_stem().context("the database has no name")?.to_string_lossy();
     let address = format!("{postgres}/{name}");
     sql(&format!("{postgres}/postgres"), &format!("CREATE DATABASE {name}"))?;
     let from = format!("sqlite://{}", file.display());
     run(Command::new(program).env_clear().args(["copy", "--database-url", &from, "--to", &address]))?;
-    // Otherwise PostgreSQL would do both while calls are measured.
+    // Otherwise PostgreSQL would do both during the measurement.
     sql(&address, "VACUUM ANALYZE")?;
     sql(&address, "CHECKPOINT")?;
     Ok(address)

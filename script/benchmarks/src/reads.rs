@@ -1,4 +1,4 @@
-//! What reading costs the server: CPU time for a call, beside calls that do next to nothing.
+//! Measures the server's CPU time per read, compared with trivial baseline calls.
 
 use crate::client::{Caller, Client};
 use crate::demo::Demo;
@@ -9,15 +9,15 @@ use anyhow::Result;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-/// How long each call is repeated at once, and how often. The first time warms up and doesn't count.
-const WINDOW: Duration = Duration::from_millis(500);
+/// The duration of each round. An extra first round warms up and isn't counted.
+const ROUND_DURATION: Duration = Duration::from_millis(500);
 const ROUNDS: usize = 15;
 
 struct Call<'a> {
     name: &'static str,
     server: &'a Server,
     path: String,
-    who: Option<&'a Caller>,
+    caller: Option<&'a Caller>,
 }
 
 pub async fn measure(demo: &Demo, previous: Option<&Demo>, folder: &Path) -> Result<()> {
@@ -25,11 +25,11 @@ pub async fn measure(demo: &Demo, previous: Option<&Demo>, folder: &Path) -> Res
     let (countersign, bare) = (serve(demo, "reads.db")?, start_bare(&folder.join("reads-bare.db"))?);
     let earlier = previous.map(|demo| serve(demo, "reads-previous.db")).transpose()?;
     let mut calls = vec![
-        Call { name: "/healthz", server: &countersign, path: "/healthz".to_owned(), who: None },
-        Call { name: "bare server, one read", server: &bare, path: "/read/5000".to_owned(), who: None },
+        Call { name: "/healthz", server: &countersign, path: "/healthz".to_owned(), caller: None },
+        Call { name: "bare server, one read", server: &bare, path: "/read/5000".to_owned(), caller: None },
     ];
     calls.extend(reads(demo, &countersign));
-    let own = calls.len();
+    let current_count = calls.len();
     calls.extend(previous.zip(earlier.as_ref()).into_iter().flat_map(|(demo, server)| reads(demo, server)));
     let mut costs = vec![Vec::new(); calls.len()];
     for round in 0..=ROUNDS {
@@ -41,9 +41,9 @@ pub async fn measure(demo: &Demo, previous: Option<&Demo>, folder: &Path) -> Res
         }
     }
     let costs: Vec<f64> = costs.into_iter().map(median).collect();
-    let rows = calls[..own].iter().zip(&costs).map(|(call, cost)| {
+    let rows = calls[..current_count].iter().zip(&costs).map(|(call, cost)| {
         let [health, read] = [costs[0], costs[1]].map(|other| format!("{:.1}", cost / other));
-        let before = calls.iter().zip(&costs).skip(own).find(|(other, _)| other.name == call.name);
+        let before = calls.iter().zip(&costs).skip(current_count).find(|(other, _)| other.name == call.name);
         let before = before.map_or_else(|| "–".to_owned(), |(_, before)| format!("{:.2}", cost / before));
         vec![call.name.to_owned(), format!("{cost:.0}"), health, read, before]
     });
@@ -57,7 +57,7 @@ pub async fn measure(demo: &Demo, previous: Option<&Demo>, folder: &Path) -> Res
 
 fn reads<'a>(demo: &'a Demo, server: &'a Server) -> [Call<'a>; 8] {
     let (token, sofia, request) = (Some(&demo.token), demo.person("sofia"), &demo.approved);
-    let call = |name, path: &str, who| Call { name, server, path: path.to_owned(), who };
+    let call = |name, path: &str, caller| Call { name, server, path: path.to_owned(), caller };
     [
         call("read a request (REST)", &format!("/api/v1/requests/{request}"), token),
         call("gate (REST)", &format!("/api/v1/requests/{request}/gate"), token),
@@ -70,12 +70,12 @@ fn reads<'a>(demo: &'a Demo, server: &'a Server) -> [Call<'a>; 8] {
     ]
 }
 
-/// The server's microseconds for a call, over as many as fit into the window.
+/// Returns the server's mean CPU time per call over one round, in microseconds.
 async fn cost(call: &Call<'_>) -> Result<f64> {
     let mut client = Client::connect(call.server.address).await?;
     let (start, before, mut calls) = (Instant::now(), call.server.cpu()?, 0_u32);
-    while start.elapsed() < WINDOW {
-        client.get(&call.path, call.who).await?;
+    while start.elapsed() < ROUND_DURATION {
+        client.get(&call.path, call.caller).await?;
         calls += 1;
     }
     Ok((call.server.cpu()? - before).as_secs_f64() * 1e6 / f64::from(calls))

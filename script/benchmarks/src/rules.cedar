@@ -1,4 +1,4 @@
-// The demo's policies. What a `forbid` names needs approval by that policy.
+// The demo's policies. A matching `forbid` means that its policy requires approval.
 permit(principal, action, resource);
 
 @policy("Off-Hours Change Gate")

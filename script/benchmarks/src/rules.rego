@@ -1,4 +1,4 @@
-# The demo's policies: the names of those that apply.
+# The demo's policies. `applies` is the set of names of the matching ones.
 package countersign
 
 every_action if not input.action in {"environment.policy_update", "break_glass.initiate"}

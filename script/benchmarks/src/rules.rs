@@ -1,7 +1,7 @@
-//! One decision in process, beside general policy engines with the same policies: which of them apply to an action?
+//! Compares the in-process time to find the policies that apply to an action, in Countersign, Cedar and Rego.
 //!
-//! The others get the local hour and weekday, which Countersign works out itself. It also says why each policy applies or
-//! doesn't. All are set up, and their requests built, before time is taken.
+//! Cedar and Rego are given the local hour and weekday, which Countersign computes itself. Countersign also explains
+//! why each policy does or doesn't apply. Setup and building the inputs aren't timed.
 
 use crate::statistics::{median, print_table};
 use anyhow::{Result, ensure};
@@ -19,11 +19,11 @@ use std::hint::black_box;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// How long each engine is measured at once, and how often. The first time warms up and doesn't count.
-const WINDOW: Duration = Duration::from_millis(50);
+/// The duration of each round. An extra first round warms up and isn't counted.
+const ROUND_DURATION: Duration = Duration::from_millis(50);
 const ROUNDS: usize = 51;
 
-/// The demo's projects, and the cluster that hosts the production of each.
+/// The demo's projects, each with the cluster that hosts its production environment.
 const PROJECTS: [(&str, &str); 3] = [("api", "eu-1"), ("checkout", "eu-1"), ("data-pipeline", "us-1")];
 const ENVIRONMENTS: [&str; 3] = ["development", "staging", "production"];
 const CLUSTERS: [&str; 2] = ["eu-1", "us-1"];
@@ -34,11 +34,11 @@ const RELEASE: &str = "Production Release Approval";
 const COMMAND: &str = "Cluster Command Policy";
 const TRIAL: &str = "Two-Team Review (trial)";
 
-/// An action, on an environment or a cluster, so many hours after Wednesday at 15:00 in Istanbul; that local hour and
-/// weekday; and the policies that apply.
-type Question = (Action, &'static str, u64, u8, &'static str, &'static [&'static str]);
+/// A benchmark case: the action, the environment or cluster, the hours after Wednesday 15:00 in Istanbul, the resulting
+/// local hour and weekday, and the policies that must apply.
+type Case = (Action, &'static str, u64, u8, &'static str, &'static [&'static str]);
 
-const QUESTIONS: [Question; 7] = [
+const CASES: [Case; 7] = [
     (Action::ReleaseDeploy, "api/production", 0, 15, "wednesday", &[DEPLOY]),
     (Action::ReleaseDeploy, "api/staging", 0, 15, "wednesday", &[]),
     (Action::ReleaseDeploy, "checkout/production", 0, 15, "wednesday", &[DEPLOY, RELEASE]),
@@ -56,37 +56,37 @@ pub fn measure() -> Result<()> {
         ..Facts::default()
     };
     let by = Actor::member(EL);
-    let asked = QUESTIONS.map(|(action, place, hours, ..)| {
+    let countersign_inputs = CASES.map(|(action, place, hours, ..)| {
         let at: Timestamp = noon() + Duration::from_secs(3_600 * hours);
         (action, target(place), at)
     });
-    for ((action, target, at), question) in asked.iter().zip(&QUESTIONS) {
+    for ((action, target, at), case) in countersign_inputs.iter().zip(&CASES) {
         let decision = decide(&facts, &by, *action, target, "Fix checkout", *at);
-        check("Countersign", question, decision.matched.iter().map(|matched| matched.policy.template.name.clone()))?;
+        check("Countersign", case, decision.matched.iter().map(|matched| matched.policy.template.name.clone()))?;
     }
 
     let (authorizer, cedar) = (Authorizer::new(), include_str!("rules.cedar").parse::<CedarPolicies>()?);
     let entities = Entities::from_json_value(entities(), None)?;
-    let requests = QUESTIONS.iter().map(request).collect::<Result<Vec<Request>>>()?;
-    for (request, question) in requests.iter().zip(&QUESTIONS) {
+    let requests = CASES.iter().map(request).collect::<Result<Vec<Request>>>()?;
+    for (request, case) in requests.iter().zip(&CASES) {
         let response = authorizer.is_authorized(request, &cedar, &entities);
         let named = response.diagnostics().reason().filter_map(|id| cedar.annotation(id, "policy"));
-        check("cedar-policy", question, named.map(str::to_owned))?;
+        check("cedar-policy", case, named.map(str::to_owned))?;
     }
 
     let mut rego = regorus::Engine::new();
     rego.add_policy("rules.rego".to_owned(), include_str!("rules.rego").to_owned())?;
     let applies = "data.countersign.applies";
-    let inputs = QUESTIONS.iter().map(|question| regorus::Value::from_json_str(&input(question).to_string()));
+    let inputs = CASES.iter().map(|case| regorus::Value::from_json_str(&input(case).to_string()));
     let inputs = inputs.collect::<Result<Vec<regorus::Value>>>()?;
-    for (input, question) in inputs.iter().zip(&QUESTIONS) {
+    for (input, case) in inputs.iter().zip(&CASES) {
         rego.set_input(input.clone());
         let names: Vec<String> = serde_json::from_str(&rego.eval_rule(applies.to_owned())?.to_json_str()?)?;
-        check("regorus", question, names)?;
+        check("regorus", case, names)?;
     }
 
     let mut ask_countersign = || {
-        for (action, target, at) in &asked {
+        for (action, target, at) in &countersign_inputs {
             black_box(decide(&facts, &by, *action, target, "Fix checkout", *at));
         }
     };
@@ -98,7 +98,7 @@ pub fn measure() -> Result<()> {
     let mut ask_rego = || {
         for input in &inputs {
             rego.set_input(input.clone());
-            // That it answers was checked above.
+            // The result was checked above.
             let _ = black_box(rego.eval_rule(applies.to_owned()));
         }
     };
@@ -125,23 +125,23 @@ pub fn measure() -> Result<()> {
     Ok(())
 }
 
-/// Engines that don't answer alike can't be compared.
-fn check(engine: &str, question: &Question, found: impl IntoIterator<Item = String>) -> Result<()> {
-    let (action, place, .., applies) = question;
+/// Fails unless the engine returned the expected policies. Timings are only comparable if all engines agree.
+fn check(engine: &str, case: &Case, found: impl IntoIterator<Item = String>) -> Result<()> {
+    let (action, place, .., applies) = case;
     let found: BTreeSet<String> = found.into_iter().collect();
-    let right: BTreeSet<String> = applies.iter().map(|name| (*name).to_owned()).collect();
-    ensure!(found == right, "{engine} says that {found:?} apply to {action} on {place}, and not {right:?}");
+    let expected: BTreeSet<String> = applies.iter().map(|name| (*name).to_owned()).collect();
+    ensure!(found == expected, "{engine} says that {found:?} apply to {action} on {place}, and not {expected:?}");
     Ok(())
 }
 
-/// Microseconds for a question.
+/// Returns the mean time per case, in microseconds.
 fn cost(ask: &mut dyn FnMut()) -> f64 {
     let (start, mut times) = (Instant::now(), 0_u32);
-    while start.elapsed() < WINDOW {
+    while start.elapsed() < ROUND_DURATION {
         ask();
         times += 1;
     }
-    start.elapsed().as_secs_f64() * 1e6 / f64::from(times) / QUESTIONS.len() as f64
+    start.elapsed().as_secs_f64() * 1e6 / f64::from(times) / CASES.len() as f64
 }
 
 // ---- Countersign
@@ -171,7 +171,7 @@ fn directory() -> Directory {
     Directory::new(projects, environments, clusters)
 }
 
-/// An environment, `project/name`, or a cluster.
+/// Parses an environment (`project/name`) or a cluster.
 fn target(place: &str) -> Target {
     match place.split_once('/') {
         Some((project, _)) => {
@@ -220,9 +220,9 @@ fn policies() -> PolicySet {
     PolicySet { policies: vec![off_hours, deploy, release, command, trial], bindings }
 }
 
-// ---- The others
+// ---- Cedar and Rego
 
-/// The same directory for Cedar.
+/// Builds the same directory as Cedar entities.
 fn entities() -> Value {
     let mut all = Vec::new();
     for (project, cluster) in PROJECTS {
@@ -243,15 +243,15 @@ fn entities() -> Value {
     Value::Array(all)
 }
 
-fn request((action, place, _, hour, weekday, _): &Question) -> Result<Request> {
+fn request((action, place, _, hour, weekday, _): &Case) -> Result<Request> {
     let kind = if place.contains('/') { "Environment" } else { "Cluster" };
     let uid = |kind: &str, name: &str| format!("{kind}::\"{name}\"").parse::<EntityUid>();
     let context = cedar_policy::Context::from_json_value(json!({ "hour": hour, "weekday": weekday }), None)?;
     Ok(Request::new(uid("User", "el")?, uid("Action", action.key())?, uid(kind, place)?, context, None)?)
 }
 
-/// What Rego is told: names that don't apply are left out.
-fn input((action, place, _, hour, weekday, _): &Question) -> Value {
+/// Builds the Rego input for a case, omitting fields that don't apply to its target.
+fn input((action, place, _, hour, weekday, _): &Case) -> Value {
     let mut input = json!({ "action": action.key(), "hour": hour, "weekday": weekday });
     match place.split_once('/') {
         Some((project, name)) => {

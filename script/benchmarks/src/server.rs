@@ -1,4 +1,4 @@
-//! A server as a process of its own, on a free port of this machine.
+//! Runs a server as a child process on a free local port.
 
 use anyhow::{Context, Result, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process};
@@ -10,39 +10,39 @@ use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
 
-/// Ends with this value, whatever else fails.
+/// A server process, which is killed on drop.
 pub struct Server {
     process: Child,
-    /// Kept open, since the process must be able to print.
+    /// Keeps the pipe open, so that the process can still print.
     _output: BufReader<ChildStdout>,
     pub address: SocketAddr,
-    /// What it printed up to its address.
-    pub greeting: String,
+    /// The output up to and including the line with the address.
+    pub startup_output: String,
 }
 
 impl Server {
-    /// Starts a command that prints "… listening on http://ADDRESS". Its log goes to a file. Variables of the shell
-    /// don't reach it, since they could change its settings.
+    /// Starts a command that prints "… listening on http://ADDRESS", and writes its stderr to `log`. The environment is
+    /// cleared, because it could change the server's settings.
     pub fn start(command: &mut Command, log: &Path) -> Result<Self> {
         let program = command.get_program().to_string_lossy().into_owned();
         command.env_clear().stdin(Stdio::null()).stdout(Stdio::piped()).stderr(File::create(log)?);
         let mut process = command.spawn().with_context(|| format!("{program} can't be started"))?;
         let mut output = BufReader::new(process.stdout.take().context("the output is missing")?);
-        let mut greeting = String::new();
+        let mut startup_output = String::new();
         loop {
-            let line = greeting.len();
-            if output.read_line(&mut greeting)? == 0 {
+            let line = startup_output.len();
+            if output.read_line(&mut startup_output)? == 0 {
                 process.wait()?;
-                bail!("{program} ended: {greeting}{}", fs::read_to_string(log)?);
+                bail!("{program} ended: {startup_output}{}", fs::read_to_string(log)?);
             }
-            if let Some((_, address)) = greeting[line..].split_once("listening on http://") {
+            if let Some((_, address)) = startup_output[line..].split_once("listening on http://") {
                 let address = address.trim().parse()?;
-                return Ok(Self { process, _output: output, address, greeting });
+                return Ok(Self { process, _output: output, address, startup_output });
             }
         }
     }
 
-    /// Ends it in good order. Its database is then a single file.
+    /// Shuts the server down gracefully, which leaves its database as a single file.
     pub fn stop(mut self) -> Result<()> {
         kill_process(Pid::from_child(&self.process), Signal::TERM)?;
         let status = self.process.wait()?;
@@ -50,17 +50,18 @@ impl Server {
         Ok(())
     }
 
-    /// The CPU time so far, of the process and of the kernel on its behalf.
+    /// Returns the process's user and system CPU time so far.
     pub fn cpu(&self) -> Result<Duration> {
         let stat = fs::read_to_string(format!("/proc/{}/stat", self.process.id()))?;
-        // The name stands in parentheses and can hold anything. `utime` and `stime` are the 12th and 13th field after it.
+        // The process name is in parentheses and can contain anything. `utime` and `stime` are fields 12 and 13 after
+        // it.
         let (_, fields) = stat.rsplit_once(')').context("/proc/PID/stat has another format")?;
         let ticks: Result<u64, ParseIntError> = fields.split_whitespace().skip(11).take(2).map(str::parse::<u64>).sum();
-        // Linux shows programs 100 ticks a second, whatever it counts itself.
+        // Linux reports 100 ticks per second, regardless of the kernel's timer frequency.
         Ok(Duration::from_millis(10 * ticks?))
     }
 
-    /// Waits until it has little to do, two minutes at most: after a start, it brings much up to date.
+    /// Waits up to two minutes for the server to finish its background work after startup.
     pub async fn settle(&self) -> Result<()> {
         for _ in 0..120 {
             let before = self.cpu()?;
@@ -72,7 +73,7 @@ impl Server {
         Ok(())
     }
 
-    /// The memory that it holds, in MB: its data, and the parts of the program's file that the system keeps loaded.
+    /// Returns the resident memory in MB: anonymous, then file-backed.
     pub fn memory(&self) -> Result<[f64; 2]> {
         let status = fs::read_to_string(format!("/proc/{}/status", self.process.id()))?;
         let megabytes = |name: &str| {
@@ -85,7 +86,7 @@ impl Server {
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // Both fail where it has ended already.
+        // Both calls fail if the process has already exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

@@ -1,8 +1,8 @@
-//! Medians, ratios, and tables that can be pasted into a page.
+//! Medians and Markdown tables for the results.
 
 use std::time::Duration;
 
-/// The middle one; of an even number, the upper of the two.
+/// Returns the median. For an even count, returns the upper of the two middle values.
 pub fn median(mut values: Vec<f64>) -> f64 {
     values.sort_by(f64::total_cmp);
     values.get(values.len() / 2).copied().unwrap_or(f64::NAN)
@@ -12,7 +12,7 @@ pub fn milliseconds(time: Duration) -> f64 {
     time.as_secs_f64() * 1_000.0
 }
 
-/// Prints a table, the first column to the left and all others to the right.
+/// Prints a Markdown table with the first column left-aligned and the others right-aligned.
 pub fn print_table(title: &str, columns: &[&str], rows: &[Vec<String>]) {
     let width = |column: usize| {
         let cells = rows.iter().map(|row| row[column].chars().count());

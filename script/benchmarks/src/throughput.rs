@@ -1,4 +1,4 @@
-//! How many requests a second go all the way: opened, approved twice, claimed and reported.
+//! Measures complete request lifecycles per second: open, approve twice, claim and report.
 
 use crate::client::{Client, json_of};
 use crate::demo::{Demo, ENVIRONMENTS, id_of};
@@ -12,20 +12,19 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
-/// How many clients there are, each with an environment of its own.
+/// The numbers of concurrent clients to measure. Each client has its own environment.
 const CLIENTS: [usize; 2] = [ENVIRONMENTS, 1];
 
-/// How long each server is measured at once, and how often. The first time warms up and doesn't count.
-const WINDOW: Duration = Duration::from_secs(3);
+/// The duration of each round. An extra first round warms up and isn't counted.
+const ROUND_DURATION: Duration = Duration::from_secs(3);
 const ROUNDS: usize = 7;
 
-/// How many calls a round has. Each writes.
-const CALLS: usize = 5;
+const WRITES_PER_LIFECYCLE: usize = 5;
 
 struct Contender {
     name: &'static str,
     server: Server,
-    /// The organization; the bare server has none.
+    /// `None` for the bare server.
     demo: Option<Arc<Demo>>,
 }
 
@@ -52,13 +51,13 @@ pub async fn measure(demo: &Arc<Demo>, previous: Option<&Arc<Demo>>, folder: &Pa
     let rates: Vec<[f64; 2]> = rates.into_iter().map(|rates| rates.map(median)).collect();
     let [many, one] = rates[0];
     let mut rows = Vec::new();
-    for (contender, [its_many, its_one]) in contenders.iter().zip(&rates) {
+    for (contender, [rate_many, rate_one]) in contenders.iter().zip(&rates) {
         rows.push(vec![
             contender.name.to_owned(),
-            format!("{its_many:.1}"),
-            format!("{:.2}", many / its_many),
-            format!("{its_one:.1}"),
-            format!("{:.2}", one / its_one),
+            format!("{rate_many:.1}"),
+            format!("{:.2}", many / rate_many),
+            format!("{rate_one:.1}"),
+            format!("{:.2}", one / rate_one),
         ]);
     }
     let title = format!(
@@ -75,13 +74,13 @@ fn countersign(name: &'static str, demo: &Arc<Demo>, database: &Path) -> Result<
     Ok(Contender { name, server: demo.serve(database)?, demo: Some(demo.clone()) })
 }
 
-/// Starts the program `bare`, which is built beside this one, with a new database.
+/// Starts the `bare` binary, which is built next to this one, with a new database.
 pub fn start_bare(database: &Path) -> Result<Server> {
     let mut command = Command::new(std::env::current_exe()?.with_file_name("bare"));
     Server::start(command.arg(database), &database.with_extension("log"))
 }
 
-/// Rounds a second of so many clients at once.
+/// Returns the lifecycles per second that `clients` concurrent clients complete.
 async fn rate(contender: &Arc<Contender>, clients: usize) -> Result<f64> {
     let start = Instant::now();
     let mut tasks = JoinSet::new();
@@ -89,25 +88,25 @@ async fn rate(contender: &Arc<Contender>, clients: usize) -> Result<f64> {
         let contender = contender.clone();
         tasks.spawn(async move {
             let mut client = Client::connect(contender.server.address).await?;
-            let mut rounds = 0_u32;
-            while start.elapsed() < WINDOW {
+            let mut lifecycles = 0_u32;
+            while start.elapsed() < ROUND_DURATION {
                 match &contender.demo {
-                    Some(demo) => approved_release(demo, &mut client, number).await?,
-                    None => writes(&mut client).await?,
+                    Some(demo) => run_lifecycle(demo, &mut client, number).await?,
+                    None => run_bare_writes(&mut client).await?,
                 }
-                rounds += 1;
+                lifecycles += 1;
             }
-            anyhow::Ok(rounds)
+            anyhow::Ok(lifecycles)
         });
     }
-    let mut rounds = 0_u32;
+    let mut lifecycles = 0_u32;
     while let Some(done) = tasks.join_next().await {
-        rounds += done??;
+        lifecycles += done??;
     }
-    Ok(f64::from(rounds) / start.elapsed().as_secs_f64())
+    Ok(f64::from(lifecycles) / start.elapsed().as_secs_f64())
 }
 
-async fn approved_release(demo: &Demo, client: &mut Client, environment: usize) -> Result<()> {
+async fn run_lifecycle(demo: &Demo, client: &mut Client, environment: usize) -> Result<()> {
     let opened = demo.open(client, environment).await?;
     let id = id_of(&opened)?;
     demo.review(client, &id, "priya", "approve").await?;
@@ -120,8 +119,8 @@ async fn approved_release(demo: &Demo, client: &mut Client, environment: usize) 
     Ok(())
 }
 
-async fn writes(client: &mut Client) -> Result<()> {
-    for _ in 0..CALLS {
+async fn run_bare_writes(client: &mut Client) -> Result<()> {
+    for _ in 0..WRITES_PER_LIFECYCLE {
         client.post("/write", None, &json!("Fix checkout")).await?;
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! What waiting pipelines and open pages cost: CPU time while nothing happens, and delay for a command that's approved.
+//! Measures the cost of waiting pipelines and open pages: idle CPU time, and the delay from approval to claim.
 
 use crate::client::{Caller, Client, json_of};
 use crate::demo::{Demo, ENVIRONMENTS, id_of};
@@ -16,16 +16,16 @@ use tokio::time::sleep;
 const PIPELINES: u32 = 1_000;
 const PAGES: u32 = 200;
 
-/// Whose pages are open, and whether the requests need them. Only then does an inbox reload.
+/// The members with open pages, and whether the requests need their approval. Only those members' inboxes reload.
 const READERS: [(&str, bool); 4] = [("priya", true), ("sofia", true), ("marcus", false), ("ruth", false)];
 
-/// How long a long poll of `countersign run` lasts.
-const POLL: Duration = Duration::from_secs(25);
+/// The long-poll timeout of `countersign run`.
+const POLL_TIMEOUT: Duration = Duration::from_secs(25);
 
-/// The time over which `public/live.js` spreads reloads.
-const SPREAD: Duration = Duration::from_millis(1_500);
+/// The maximum random delay before `public/live.js` reloads a page.
+const MAX_JITTER: Duration = Duration::from_millis(1_500);
 
-/// How often the delay is measured. The first time warms up and doesn't count.
+/// The number of delay measurements, after one that warms up.
 const ROUNDS: usize = 15;
 
 pub async fn measure(demo: &Demo, folder: &Path, postgres: Option<&str>) -> Result<()> {
@@ -43,17 +43,17 @@ async fn row(name: &str, demo: &Demo, folder: &Path, postgres: Option<&str>) -> 
     let (crowded, pending) = serve(demo, &folder.join(format!("crowded_{}.db", name.to_lowercase())), postgres).await?;
     let mut crowd = JoinSet::new();
     for (number, id) in (0..).zip(pending) {
-        crowd.spawn(pipeline(crowded.address, demo.token.clone(), id, POLL * number / PIPELINES));
+        crowd.spawn(pipeline(crowded.address, demo.token.clone(), id, POLL_TIMEOUT * number / PIPELINES));
     }
     for (number, (person, is_needed)) in (0..PAGES).zip(READERS.into_iter().cycle()) {
         let reader = demo.person(person).context("the reader is missing")?.clone();
-        crowd.spawn(page(crowded.address, reader, is_needed.then_some(SPREAD * number / PAGES)));
+        crowd.spawn(page(crowded.address, reader, is_needed.then_some(MAX_JITTER * number / PAGES)));
     }
-    sleep(POLL).await;
+    sleep(POLL_TIMEOUT).await;
 
     // Each pipeline renews its long poll twice in this time.
     let (before, start) = (crowded.cpu()?, Instant::now());
-    sleep(2 * POLL).await;
+    sleep(2 * POLL_TIMEOUT).await;
     let idle = (crowded.cpu()? - before).as_secs_f64() / start.elapsed().as_secs_f64();
 
     let mut delays = [Vec::new(), Vec::new()];
@@ -63,10 +63,10 @@ async fn row(name: &str, demo: &Demo, folder: &Path, postgres: Option<&str>) -> 
             if round > 0 {
                 delays.push(milliseconds(delay));
             }
-            sleep(SPREAD).await;
+            sleep(MAX_JITTER).await;
         }
     }
-    // None of them ends by itself, so one that has ended has failed.
+    // These tasks loop forever, so a finished one has failed.
     if let Some(ended) = crowd.try_join_next() {
         ended??;
     }
@@ -93,7 +93,7 @@ async fn serve(demo: &Demo, database: &Path, postgres: Option<&str>) -> Result<(
 }
 
 fn long_poll(id: &str) -> String {
-    format!("/api/v1/requests/{id}?wait={}&while=pending", POLL.as_secs())
+    format!("/api/v1/requests/{id}?wait={}&while=pending", POLL_TIMEOUT.as_secs())
 }
 
 async fn pipeline(address: SocketAddr, token: Caller, id: String, start: Duration) -> Result<()> {
@@ -104,12 +104,12 @@ async fn pipeline(address: SocketAddr, token: Caller, id: String, start: Duratio
     }
 }
 
-/// Follows the news as an open page does. With `reload`, it also loads the inbox that long after each.
+/// Simulates an open page that listens to `/live`. With `reload`, it loads the inbox that long after each event.
 async fn page(address: SocketAddr, reader: Caller, reload: Option<Duration>) -> Result<()> {
     let mut listener = Client::connect(address).await?;
-    let mut news = listener.events("/live", &reader).await?;
+    let mut updates = listener.events("/live", &reader).await?;
     loop {
-        let frame = news.frame().await.context("the news ended")??;
+        let frame = updates.frame().await.context("the news ended")??;
         let has_events = frame.data_ref().is_some_and(|data| String::from_utf8_lossy(data).contains("\"events\":[{"));
         if let Some(delay) = reload.filter(|_| has_events) {
             sleep(delay).await;
@@ -118,14 +118,14 @@ async fn page(address: SocketAddr, reader: Caller, reload: Option<Duration>) -> 
     }
 }
 
-/// The time from sending the last approval until the pipeline has its claim, and would start its command.
+/// Measures the time from sending the last approval until the pipeline has claimed the request.
 async fn start_delay(demo: &Demo, address: SocketAddr) -> Result<Duration> {
     let (mut pipeline, mut approver) = (Client::connect(address).await?, Client::connect(address).await?);
     let id = id_of(&demo.open(&mut pipeline, 0).await?)?;
     demo.review(&mut approver, &id, "priya", "approve").await?;
     let approved = async {
-        // Pages have caught up with the first approval by then.
-        sleep(2 * SPREAD + Duration::from_millis(500)).await;
+        // Give the pages time to catch up with the first approval.
+        sleep(2 * MAX_JITTER + Duration::from_millis(500)).await;
         let start = Instant::now();
         demo.review(&mut approver, &id, "sofia", "approve").await.map(|_| start)
     };

@@ -1,8 +1,8 @@
-//! The least that a server with a durable database can do: `bare FILE` answers on a free port of this machine.
+//! A baseline server that does the minimum for durable storage. `bare FILE` listens on a free local port.
 //!
 //! | call | what it does |
 //! |---|---|
-//! | `POST /write` | writes one row, and answers once it's on disk; all that wait share a commit |
+//! | `POST /write` | writes one row and responds once it's on disk. Concurrent writes share a commit |
 //! | `GET /read/{id}` | reads one row by its key |
 
 use anyhow::{Context, Result};
@@ -15,35 +15,35 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use tokio::sync::{mpsc, oneshot};
 
-/// How many rows there are to read, each of the size of a request.
-const ROWS: i64 = 10_000;
-const ROW: usize = 2_000;
+/// The number of readable rows. Each is about as large as a request.
+const ROW_COUNT: i64 = 10_000;
+const ROW_BYTES: usize = 2_000;
 
-/// A row to write, and who waits for it.
-type Write = (String, oneshot::Sender<()>);
+/// A row's text, and the channel that signals its commit.
+type PendingWrite = (String, oneshot::Sender<()>);
 
 #[derive(Clone)]
-struct Rows {
+struct AppState {
     reader: Arc<Mutex<Connection>>,
-    writer: mpsc::UnboundedSender<Write>,
+    writer: mpsc::UnboundedSender<PendingWrite>,
 }
 
 #[tokio::main]
 async fn main() -> Result<()> {
     let file = std::env::args_os().nth(1).context("usage: bare FILE")?;
     let connection = Connection::open(&file)?;
-    // As Countersign sets its own.
+    // The same settings as Countersign.
     connection.execute_batch("PRAGMA journal_mode = WAL")?;
     connection.execute_batch(&format!(
         "PRAGMA synchronous = FULL;
          CREATE TABLE writes (id INTEGER PRIMARY KEY, text TEXT NOT NULL);
          CREATE TABLE rows (id TEXT PRIMARY KEY, text TEXT NOT NULL);
-         WITH RECURSIVE numbers(n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM numbers WHERE n < {ROWS})
-         INSERT INTO rows SELECT n, printf('%0{ROW}d', n) FROM numbers;"
+         WITH RECURSIVE numbers(n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM numbers WHERE n < {ROW_COUNT})
+         INSERT INTO rows SELECT n, printf('%0{ROW_BYTES}d', n) FROM numbers;"
     ))?;
     let (writer, waiting) = mpsc::unbounded_channel();
     thread::spawn(move || write_all(connection, waiting));
-    let rows = Rows { reader: Arc::new(Mutex::new(Connection::open(&file)?)), writer };
+    let rows = AppState { reader: Arc::new(Mutex::new(Connection::open(&file)?)), writer };
     let router = Router::new().route("/write", post(write)).route("/read/{id}", get(read)).with_state(rows);
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
     println!("The bare server is listening on http://{}", listener.local_addr()?);
@@ -51,14 +51,14 @@ async fn main() -> Result<()> {
     Ok(())
 }
 
-async fn write(State(rows): State<Rows>, text: String) -> Result<Json<()>, StatusCode> {
+async fn write(State(rows): State<AppState>, text: String) -> Result<Json<()>, StatusCode> {
     let (done, written) = oneshot::channel();
     rows.writer.send((text, done)).map_err(|_| StatusCode::INTERNAL_SERVER_ERROR)?;
     written.await.map_err(|_| StatusCode::INTERNAL_SERVER_ERROR)?;
     Ok(Json(()))
 }
 
-async fn read(State(rows): State<Rows>, Path(id): Path<String>) -> Result<String, StatusCode> {
+async fn read(State(rows): State<AppState>, Path(id): Path<String>) -> Result<String, StatusCode> {
     let reader = rows.reader.lock().map_err(|_| StatusCode::INTERNAL_SERVER_ERROR)?;
     let text = reader
         .prepare_cached("SELECT text FROM rows WHERE id = ?1")
@@ -66,8 +66,8 @@ async fn read(State(rows): State<Rows>, Path(id): Path<String>) -> Result<String
     text.map_err(|_| StatusCode::NOT_FOUND)
 }
 
-/// Writes until the server ends or a write fails. After that, calls fail, too.
-fn write_all(mut connection: Connection, mut waiting: mpsc::UnboundedReceiver<Write>) -> rusqlite::Result<()> {
+/// Commits queued writes in batches until the server stops or a write fails. After a failure, all writes fail.
+fn write_all(mut connection: Connection, mut waiting: mpsc::UnboundedReceiver<PendingWrite>) -> rusqlite::Result<()> {
     while let Some(first) = waiting.blocking_recv() {
         let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
         let mut done = Vec::new();
@@ -79,7 +79,7 @@ fn write_all(mut connection: Connection, mut waiting: mpsc::UnboundedReceiver<Wr
         }
         transaction.commit()?;
         for written in done {
-            // Fails where the client has gone.
+            // Fails if the client has disconnected.
             let _ = written.send(());
         }
     }

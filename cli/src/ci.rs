@@ -1,27 +1,27 @@
-//! What GitHub Actions and GitLab tell the jobs that they run.
+//! Reads the environment variables that GitHub Actions and GitLab set for their jobs.
 
-/// Where a job at GitHub Actions gets ID tokens. It's told with the permission `id-token: write` only.
+/// The endpoint that issues ID tokens to a GitHub Actions job. Only available with the permission `id-token: write`.
 #[derive(Clone)]
 pub struct IdTokens {
     pub url: String,
-    /// What to show there.
+    /// The bearer token for `url`.
     pub token: String,
 }
 
 impl IdTokens {
-    /// Those of this job, if any.
     pub fn here() -> Option<Self> {
         let url = variable("ACTIONS_ID_TOKEN_REQUEST_URL")?;
         Some(Self { url, token: variable("ACTIONS_ID_TOKEN_REQUEST_TOKEN")? })
     }
 }
 
-/// Who started this job, as `triggeredBy` takes it; none outside of a job.
+/// Returns the user who started this job, in the format of `triggeredBy`. `None` outside CI.
 pub fn started_by() -> Option<String> {
     started_by_of(variable)
 }
 
-/// The same for a re-run at GitHub Actions, whose ID token doesn't say it.
+/// Returns the user who re-ran this GitHub Actions job, because the ID token doesn't name them. `None` on the first
+/// attempt.
 pub fn rerun_by() -> Option<String> {
     variable("GITHUB_RUN_ATTEMPT").filter(|attempt| attempt != "1").and_then(|_| started_by())
 }
@@ -29,7 +29,7 @@ pub fn rerun_by() -> Option<String> {
 fn started_by_of(variable: impl Fn(&str) -> Option<String>) -> Option<String> {
     let named = |host: &str, name: &str| variable(name).map(|name| format!("{host}:{name}"));
     if variable("GITHUB_ACTIONS").is_some() {
-        // Who runs a workflow again counts, not who ran it first.
+        // For a re-run, use the user who re-ran the workflow, not the original actor.
         return named("github", "GITHUB_TRIGGERING_ACTOR").or_else(|| named("github", "GITHUB_ACTOR"));
     }
     variable("GITLAB_CI")?;

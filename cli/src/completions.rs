@@ -1,4 +1,4 @@
-//! `countersign completions SHELL`
+//! `countersign completions SHELL`: generates shell completions.
 
 use crate::client::{Client, Server};
 use crate::{Streams, command, exit, value_or_status};
@@ -21,10 +21,7 @@ pub struct Args {
     server: Server,
 }
 
-/// Writes the completions to standard output.
-///
-/// # Errors
-/// When they cannot be written.
+/// Writes the completions to stdout.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let mut command = command();
     if args.own_actions {
@@ -43,7 +40,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::DONE)
 }
 
-/// The command in which every `--action` offers these keys.
+/// Makes every `--action` option complete to `keys`.
 fn with_actions(command: clap::Command, keys: &[String]) -> clap::Command {
     let offer = |arg: clap::Arg| match arg.get_long() {
         Some("action") => arg.value_parser(PossibleValuesParser::new(keys.to_vec())),

@@ -1,12 +1,11 @@
 //! Exit statuses, the same for every command.
 
-/// It was done.
 pub const DONE: u8 = 0;
-/// What was checked does not hold.
+/// A policy test or an audit verification failed.
 pub const FAILED: u8 = 1;
-/// Arguments or a file that cannot be read, or output that cannot be written.
+/// An argument is invalid, a file can't be read, or the output can't be written.
 pub const UNREADABLE: u8 = 2;
-/// Something would change, where `--exit-code` asks for that.
+/// The plan has changes, and `--exit-code` is set.
 pub const WOULD_CHANGE: u8 = 3;
 /// The request was rejected.
 pub const REJECTED: u8 = 10;
@@ -14,25 +13,25 @@ pub const REJECTED: u8 = 10;
 pub const EXPIRED: u8 = 11;
 /// The request was cancelled.
 pub const CANCELLED: u8 = 12;
-/// The server refused: violations stand in the way, a permission is missing, somebody else was first.
+/// The server refused, such as for policy violations, a missing permission or a conflict.
 pub const REFUSED: u8 = 13;
-/// The server could not be reached, or is none.
+/// The server can't be reached, or isn't a Countersign server.
 pub const UNREACHABLE: u8 = 14;
-/// A webhook executor carries the request out, so COMMAND was not run.
+/// A webhook executor runs the request, so COMMAND wasn't run.
 pub const EXECUTOR: u8 = 15;
-/// The execution of the request failed, or did not come about.
+/// The request's execution failed or never started.
 pub const EXECUTION_FAILED: u8 = 16;
-/// What was asked for waits for approval.
+/// The request is still waiting, usually for approval.
 pub const WAITS: u8 = 20;
-/// COMMAND is there and cannot be started, as shells say it.
+/// COMMAND exists but can't be executed. Follows the shell convention.
 pub const NOT_EXECUTABLE: u8 = 126;
-/// COMMAND is not there, as shells say it.
+/// COMMAND wasn't found. Follows the shell convention.
 pub const NOT_FOUND: u8 = 127;
 
-/// All of them in words, for the help and for docs/cli.md.
+/// Describes all exit statuses, for the help and docs/cli.md.
 pub const TABLE: &str = t!(help.exit_statuses);
 
-/// The status of who was ended by a signal, as shells say it.
+/// Returns the status that shells use for a process killed by a signal: 128 plus the signal number.
 pub fn of_signal(number: i32) -> u8 {
     u8::try_from(128 + number).unwrap_or(u8::MAX)
 }

@@ -1,4 +1,4 @@
-//! `countersign inbox`: what waits.
+//! `countersign inbox`: lists pending requests.
 
 use crate::client::{Client, Failure, Server, given};
 use crate::output::{Output, json};
@@ -55,10 +55,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Lists the requests.
-///
-/// # Errors
-/// When the list cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::of_person_or_token(&args.server).and_then(|client| listed(args, &client));
     match value_or_status(got, streams)? {
@@ -74,7 +70,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::DONE)
 }
 
-/// As many as are wanted, and whether there are more.
+/// Fetches up to `--limit` requests, and returns whether there are more.
 fn listed(args: &Args, client: &Client) -> Result<(Vec<RequestView>, bool), Failure> {
     let limit = args.limit.clamp(1, 200).to_string();
     let (mut all, mut after) = (Vec::new(), None::<String>);

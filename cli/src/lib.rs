@@ -1,7 +1,7 @@
-//! What the countersign command does: one module a command.
+//! The `countersign` command, with one module per subcommand.
 //!
-//! Commands write to the streams that they are given, so that a test can run them in process; the
-//! command itself gives them its own, which show colours on a terminal only.
+//! Commands write to the streams that the caller passes in, so tests can run them in process. The binary passes stdout
+//! and stderr, which show colours only on a terminal.
 
 #[macro_use(t)]
 extern crate words;
@@ -67,15 +67,15 @@ enum Command {
     Man(man::Args),
 }
 
-/// Where a command writes: what was asked for, and what stood in its way.
+/// A command's output streams: `out` for results, `err` for errors and progress.
 struct Streams<'a> {
     out: &'a mut dyn Write,
     err: &'a mut dyn Write,
-    /// Whether a person reads `err` on a terminal that moves its cursor as it is told to.
+    /// Whether `err` is an interactive terminal that supports cursor movement.
     terminal: bool,
 }
 
-/// Runs a command line, the program's name first, and gives the exit status. Nobody is asked anything.
+/// Runs a command line non-interactively and returns the exit status. `args` starts with the program name.
 pub fn run(
     args: impl IntoIterator<Item = impl Into<OsString> + Clone>,
     out: &mut dyn Write,
@@ -84,7 +84,7 @@ pub fn run(
     run_with(args, Streams { out, err, terminal: false })
 }
 
-/// The same where `err` is a terminal: lines move, and Ctrl-C asks.
+/// Like [`run`], for when `err` is a terminal: shows a live status line, and prompts on Ctrl-C.
 pub fn run_on_terminal(
     args: impl IntoIterator<Item = impl Into<OsString> + Clone>,
     out: &mut dyn Write,
@@ -102,17 +102,17 @@ fn run_with(args: impl IntoIterator<Item = impl Into<OsString> + Clone>, mut str
         Err(error) => not_understood(&error, &mut streams),
     };
     done.unwrap_or_else(|error| {
-        // Whoever reads our output may stop early, as `head` does; that is not worth a word.
+        // The reader can close the pipe early, as `head` does. Don't report that.
         if error.kind() != io::ErrorKind::BrokenPipe {
-            // Nothing is left to do where not even this can be written.
+            // If stderr fails too, the error can't be reported anywhere.
             let _ = writeln!(streams.err, "countersign: {error}");
         }
         exit::UNREADABLE
     })
 }
 
-/// The arguments. Where they are not understood, the usage that is shown would have whatever the environment gives as
-/// if it had to be given, so that is told without the environment.
+/// Parses the arguments. If a required one is missing, parses again without environment variables, because clap's usage
+/// line would show their options as required.
 fn matches(args: impl IntoIterator<Item = impl Into<OsString> + Clone>) -> Result<clap::ArgMatches, clap::Error> {
     let args: Vec<OsString> = args.into_iter().map(Into::into).collect();
     command().try_get_matches_from(&args).map_err(|error| match error.kind() {
@@ -143,17 +143,17 @@ fn dispatch(command: Command, streams: &mut Streams) -> io::Result<u8> {
     }
 }
 
-/// What `--version` tells; `-V` tells the first part alone.
+/// Returns the text for `--version`. `-V` prints only the version number.
 fn version() -> String {
     t!(common.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
 }
 
-/// The command line as it is understood, described and completed.
+/// Builds the clap command that is used for parsing, help and completions.
 fn command() -> clap::Command {
     Cli::command().after_help(format!("{}\n\n{}", t!(help.notes), exit::TABLE))
 }
 
-/// The value. Where there is none, prints why and gives the exit status.
+/// Returns the value, or prints the failure and returns its exit status.
 fn value_or_status<T>(got: Result<T, Failure>, streams: &mut Streams) -> io::Result<Result<T, u8>> {
     match got {
         Ok(value) => Ok(Ok(value)),
@@ -161,7 +161,7 @@ fn value_or_status<T>(got: Result<T, Failure>, streams: &mut Streams) -> io::Res
     }
 }
 
-/// Help and version are asked for; everything else is an error.
+/// Prints a clap error and returns the exit status. Help and version text go to stdout and count as success.
 fn not_understood(error: &clap::Error, streams: &mut Streams) -> io::Result<u8> {
     let text = error.render().ansi().to_string();
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {

@@ -1,4 +1,4 @@
-//! The countersign command.
+//! Entry point of the `countersign` binary.
 
 use anstream::{AutoStream, ColorChoice};
 use std::io::{self, IsTerminal};
@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 fn main() -> ExitCode {
     let (mut out, mut err) = (AutoStream::auto(io::stdout()), AutoStream::auto(io::stderr()));
-    // Where colours are taken out, so is what moves the cursor.
+    // When colours are stripped, cursor movement codes are stripped too.
     let moves = err.current_choice() != ColorChoice::Never && io::stderr().is_terminal();
     let run = if moves { cli::run_on_terminal } else { cli::run };
     ExitCode::from(run(std::env::args_os(), &mut out, &mut err))

@@ -1,4 +1,4 @@
-//! `countersign man`
+//! `countersign man`: generates manual pages.
 
 use crate::{Streams, command, exit};
 use clap::Command;
@@ -15,10 +15,6 @@ pub struct Args {
     folder: Option<PathBuf>,
 }
 
-/// Writes the manual pages.
-///
-/// # Errors
-/// When they cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let mut command = command().disable_help_subcommand(true);
     command.build();
@@ -29,14 +25,14 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::DONE)
 }
 
-/// Writes the page of a command, and those of the commands below it.
+/// Writes the pages of a command and all its subcommands.
 fn write(command: &Command, folder: &Path) -> io::Result<()> {
     let (name, text) = page(command.clone())?;
     std::fs::write(folder.join(name), text)?;
     command.get_subcommands().try_for_each(|below| write(below, folder))
 }
 
-/// The name of a page's file, and its text. Examples and tables keep their lines.
+/// Returns a page's file name and text. Examples and tables keep their line breaks.
 fn page(command: Command) -> io::Result<(String, String)> {
     let page = Man::new(command);
     let mut text = Vec::new();

@@ -1,4 +1,4 @@
-//! How a command tells what came of it.
+//! Output formats, colours and text formatting for all commands.
 
 use anstyle::{AnsiColor, Style};
 use clap::ValueEnum;
@@ -12,7 +12,7 @@ pub const YELLOW: Style = AnsiColor::Yellow.on_default().bold();
 pub const BOLD: Style = Style::new().bold();
 pub const DIM: Style = Style::new().dimmed();
 
-/// For people or for machines.
+/// The value of `--output`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum Output {
     #[value(help = t!(help.output_human))]
@@ -28,7 +28,7 @@ pub fn json(out: &mut dyn Write, value: &impl Serialize) -> io::Result<()> {
     writeln!(out)
 }
 
-/// "1,000,000".
+/// Formats a number with thousands separators: "1,000,000".
 pub fn thousands(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
@@ -41,7 +41,7 @@ pub fn thousands(number: u64) -> String {
     text
 }
 
-/// "45 s", "1 min 5 s", "2 h 3 min", "6 d 23 h": the two largest units, without the second if it is 0.
+/// Formats a duration in its two largest units, and omits the second if it's 0: "45 s", "1 min 5 s", "6 d 23 h".
 pub fn span(time: Duration) -> String {
     let seconds = time.as_secs();
     match (seconds / 86_400, seconds / 3600 % 24, seconds / 60 % 60, seconds % 60) {
@@ -55,7 +55,7 @@ pub fn span(time: Duration) -> String {
     }
 }
 
-/// "Ana", "Ana and Bo", "Ana, Bo and Cy".
+/// Joins names as "Ana", "Ana and Bo" or "Ana, Bo and Cy".
 pub fn listed(names: &[String]) -> String {
     match names {
         [] => String::new(),
@@ -64,8 +64,8 @@ pub fn listed(names: &[String]) -> String {
     }
 }
 
-/// What others wrote, on one line and harmless: a terminal obeys what a text tells it to do, so that
-/// control characters and those that turn the direction of writing do not get there.
+/// Makes untrusted text safe to print on one line. Replaces control characters and bidirectional marks, which a
+/// terminal would act on.
 pub fn harmless(text: &str) -> String {
     let turns = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let each = |c: char| match c {
@@ -76,7 +76,7 @@ pub fn harmless(text: &str) -> String {
     text.trim().chars().map(each).collect()
 }
 
-/// What others wrote, harmless, with its lines and their indentation; without empty lines around it.
+/// Sanitizes untrusted text line by line. Keeps indentation, and drops leading and trailing empty lines.
 pub fn harmless_lines(text: &str) -> Vec<String> {
     let indented = |line: &str| {
         let words = line.trim_start();
@@ -90,7 +90,8 @@ pub fn harmless_lines(text: &str) -> Vec<String> {
     lines.into_iter().skip_while(String::is_empty).collect()
 }
 
-/// The same behind a colon: one line goes on there, and several stand below, behind a bar. Empty where there is nothing.
+/// Formats untrusted text as a suffix: one line follows a colon, and several lines are quoted below it. Returns an
+/// empty string for blank text.
 pub fn behind(text: &str) -> String {
     match harmless_lines(text).as_slice() {
         [] => String::new(),
@@ -99,8 +100,8 @@ pub fn behind(text: &str) -> String {
     }
 }
 
-/// A line of what others wrote, behind a bar: runners of pipelines obey lines that begin with a command of theirs
-/// (`::error::`), indented or not.
+/// Prefixes an untrusted line with a bar. CI runners act on lines that start with a command such as `::error::`, even
+/// if indented.
 pub fn set_apart(line: &str) -> String {
     format!("  | {line}").trim_end().to_owned()
 }

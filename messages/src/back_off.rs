@@ -1,9 +1,9 @@
-//! Waiting before something is tried again: webhooks, executors and mail.
+//! Exponential backoff for webhooks, executors and email.
 
 use chrono::TimeDelta;
 
-/// How long to wait after so many attempts: at `first`, doubled with each up to `longest`, give or take a fifth so that
-/// what failed together is not tried together again. `random` is any number, evenly distributed.
+/// Returns the delay after `attempts` attempts. The delay starts at `initial` and doubles up to `max`. ±20% jitter
+/// spreads out the retries of sends that failed together. `random` must be uniformly distributed.
 pub(crate) fn back_off(first: TimeDelta, longest: TimeDelta, attempts: u32, random: u64) -> TimeDelta {
     let doublings = attempts.saturating_sub(1).min(15);
     let plain = (first * (1 << doublings)).min(longest);

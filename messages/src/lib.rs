@@ -1,15 +1,15 @@
-//! What Countersign sends: emails, chat messages and webhooks.
+//! The messages that Countersign sends: emails, chat messages and webhooks.
 //!
-//! Everything here is pure, as in [`governance`]: no clock, no randomness, no I/O. `governance` decides what happens and who
-//! must hear of it. This crate decides what is sent of that: in which words, signed how, to which addresses, and when to
-//! try again. The service keeps what is due, and the server makes the connections.
+//! Like [`governance`], this crate is pure: no clock, no randomness and no I/O. `governance` decides what happens and
+//! whom to notify. This crate decides the wording, the signatures, the allowed addresses and the retry times. The
+//! service stores the outbox, and the server makes the connections.
 //!
-//! | module | what it decides |
+//! | module | contents |
 //! |---|---|
-//! | [`mail`] | which of a member's emails go out now, and what they say |
-//! | [`outgoing`] | which events a webhook gets, and what webhooks, chats and executors are sent |
-//! | [`brief`] | the few words that emails and chat messages have of a request or a break-glass session |
-//! | [`webhooks`] | the JSON in which webhooks and their deliveries are set up and shown |
+//! | [`mail`] | scheduling and rendering of emails |
+//! | [`outgoing`] | event filters, and the bodies for webhooks, chats and executors |
+//! | [`brief`] | summaries of requests and break-glass sessions for emails and chat messages |
+//! | [`webhooks`] | the REST API's JSON types for webhooks and deliveries |
 
 #[macro_use(t)]
 extern crate words;

@@ -1,4 +1,4 @@
-//! Webhooks and their deliveries as the doors show and take them.
+//! The REST API's request and response types for webhooks and their deliveries.
 
 use crate::outgoing::{CdEventsVersion, Chat, Endpoint, EventFilter, Format, Network, WebhookSettings};
 use governance::Timestamp;
@@ -8,39 +8,39 @@ use governance::ids::{DeliveryId, EventId, WebhookId};
 use governance::wire::Ref;
 use serde::{Deserialize, Serialize};
 
-/// `POST /webhooks` and `PUT /webhooks/{id}`.
+/// The body of `POST /webhooks` and `PUT /webhooks/{id}`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WebhookBody {
     pub name: String,
-    /// How they are told: `standard` when absent. It is chosen when the webhook is made, and stays.
+    /// The event format. Defaults to `standard`. Can't be changed after the webhook is created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub format: Option<Format>,
-    /// Where events are sent to, over HTTPS. To keep the address of a Slack webhook, leave it empty or give it as it
-    /// is shown.
+    /// The HTTPS URL that receives events. To keep a Slack webhook's URL, leave this empty or send the masked URL.
     pub url: String,
-    /// Which events: kinds (`request.approved`), all kinds of a noun (`request.*`), or `*`.
+    /// The events to send: single kinds (`request.approved`), whole categories (`request.*`), or `*`.
     pub events: Vec<String>,
-    /// Whether anything is sent. Enabling a webhook that was disabled forgives what disabled it.
+    /// Whether events are sent. Enabling a disabled webhook resets the failures that disabled it.
     #[serde(default = "yes")]
     pub enabled: bool,
-    /// In which version of CDEvents approvals are told, for the format `standard`: `0.4.1` or `0.6.0-draft`. When absent, a
-    /// new webhook gets `0.4.1`, and one that is changed keeps its own.
+    /// The CDEvents version for approval events in the `standard` format: `0.4.1` or `0.6.0-draft`. If omitted, a new
+    /// webhook gets `0.4.1`, and an existing one keeps its value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cdevents: Option<CdEventsVersion>,
-    /// Which program reads the messages, for the format `slack`: `slack` (also for Mattermost), `rocketchat`, or `auto`, which
-    /// tells it by the address. When absent, a new webhook gets `auto`, and one that is changed keeps its own.
+    /// The chat app for the `slack` format: `slack` (also for Mattermost), `rocketchat`, or `auto` to detect it from
+    /// the URL. If omitted, a new webhook gets `auto`, and an existing one keeps its value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chat: Option<Chat>,
 }
 
+/// The serde default for `enabled`.
 const fn yes() -> bool {
     true
 }
 
 impl WebhookBody {
-    /// The webhook that is meant. `allow` are the networks that the configuration allows webhooks to call.
+    /// Validates the body. `allow` are the networks that the configuration allows webhooks to call.
     pub fn check(&self, allow: &[Network]) -> Result<WebhookSettings, FieldErrors> {
         let mut errors = FieldErrors::default();
         let name = required_line(&mut errors, "name", &self.name, NAME_MOST);
@@ -67,10 +67,9 @@ impl WebhookBody {
     }
 }
 
-/// The longest name, in characters.
 const NAME_MOST: usize = 100;
 
-/// A webhook. Its secret is shown only when it is made.
+/// A webhook. Its secret is only returned when it's created.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
@@ -78,47 +77,47 @@ pub struct WebhookView {
     pub id: WebhookId,
     pub name: String,
     pub format: Format,
-    /// The address; of a Slack webhook the host alone, since the rest is a secret.
+    /// The URL. Masked after the host for a Slack webhook, because the rest is a secret.
     pub url: String,
     pub events: Vec<String>,
-    /// In which version of CDEvents approvals are told; absent for a Slack webhook.
+    /// The CDEvents version for approval events. Absent for a Slack webhook.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cdevents: Option<CdEventsVersion>,
-    /// Which program reads the messages; only for a Slack webhook.
+    /// The chat app that receives the messages. Only present for a Slack webhook.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chat: Option<Chat>,
     pub enabled: bool,
-    /// Why Countersign itself disabled it, as a sentence without a full stop.
+    /// The reason why Countersign disabled the webhook, as a sentence without a full stop.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disabled_because: Option<String>,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
-    /// Until when deliveries are signed with the secret before the current one, too.
+    /// The time until which deliveries are also signed with the previous secret.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub previous_secret_until: Option<Timestamp>,
-    /// The delivery that was tried last.
+    /// The most recently attempted delivery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_delivery: Option<LastDelivery>,
-    /// How many deliveries are still to be made.
+    /// The number of deliveries that are waiting to be sent.
     pub waiting: u64,
-    /// How many were given up.
+    /// The number of deliveries that were given up.
     pub dead: u64,
 }
 
-/// What came of the newest delivery that was tried.
+/// The result of the most recently attempted delivery.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct LastDelivery {
     pub id: DeliveryId,
     pub state: DeliveryState,
-    /// When it was last tried.
+    /// The time of the last attempt.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
-    /// The HTTP status of the answer, if there was one.
+    /// The HTTP status of the response, if there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<u16>,
-    /// Why it failed; absent where it did not.
+    /// The reason for the failure. Absent if the attempt succeeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
 }
@@ -128,25 +127,25 @@ pub struct LastDelivery {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct WebhookCreated {
     pub webhook: WebhookView,
-    /// `whsec_` and base64, as libraries of Standard Webhooks take it; absent for a Slack webhook, whose address is
-    /// the secret.
+    /// The signing secret as `whsec_` plus base64, the format of Standard Webhooks libraries. Absent for a Slack
+    /// webhook, whose URL is the secret.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
 }
 
-/// `POST /webhooks/{id}/secret`.
+/// The body of `POST /webhooks/{id}/secret`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RotateBody {
-    /// For how many hours deliveries are signed with the previous secret, too: 0 to 168, 24 when absent.
+    /// The number of hours for which deliveries are also signed with the previous secret: 0 to 168. Defaults to 24.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(minimum = 0, maximum = 168))]
     pub keep_previous_hours: Option<u32>,
 }
 
 impl RotateBody {
-    /// For how many hours the previous secret stays valid.
+    /// Validates and returns the number of hours for which the previous secret stays valid.
     pub fn check(&self) -> Result<u32, FieldErrors> {
         let mut errors = FieldErrors::default();
         let hours = check_hours(&mut errors, "keepPreviousHours", self.keep_previous_hours);
@@ -160,31 +159,31 @@ impl RotateBody {
 #[serde(rename_all = "camelCase")]
 pub struct SecretRotated {
     pub secret: String,
-    /// Until when deliveries are signed with the previous secret, too.
+    /// The time until which deliveries are also signed with the previous secret.
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub previous_valid_until: Timestamp,
 }
 
-/// Where a delivery stands.
+/// The state of a delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum DeliveryState {
-    /// It is still to be made, or to be tried again.
+    /// The delivery is waiting for its first attempt or a retry.
     Waiting,
-    /// The receiver answered that it has it.
+    /// The receiver accepted the delivery.
     Delivered,
-    /// It was given up. It can be retried by hand.
+    /// The delivery was given up. You can retry it manually.
     Dead,
-    /// The webhook was disabled before it could be made.
+    /// The webhook was disabled before the delivery succeeded.
     Cancelled,
 }
 
 impl DeliveryState {
-    /// All of them, in the order in which filters offer them.
+    /// All states, in the order in which filters show them.
     pub const ALL: [Self; 4] = [Self::Waiting, Self::Delivered, Self::Dead, Self::Cancelled];
 
-    /// The stable key: for machines and addresses.
+    /// Returns the stable key for APIs and URLs.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Waiting => "waiting",
@@ -202,26 +201,26 @@ impl std::str::FromStr for DeliveryState {
     }
 }
 
-/// One event on its way to one webhook.
+/// The delivery of one event to one webhook.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct DeliveryView {
-    /// What `webhook-id` says, the same in every attempt.
+    /// The value of the `webhook-id` header, which is the same for every attempt.
     pub id: DeliveryId,
     pub webhook: Ref,
-    /// Absent for a test.
+    /// Absent for a test delivery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<DeliveredEvent>,
     /// The CloudEvents type.
     #[serde(rename = "type")]
     pub kind: String,
     pub state: DeliveryState,
-    /// How often it was tried.
+    /// The number of attempts so far.
     pub attempts: u32,
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub created_at: Timestamp,
-    /// When it is tried again, where it waits.
+    /// The time of the next attempt, if the delivery is waiting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = DateTime))]
     pub next_attempt_at: Option<Timestamp>,
@@ -233,16 +232,16 @@ pub struct DeliveryView {
     pub last: Option<AttemptView>,
 }
 
-/// The event that a delivery tells of.
+/// The event that a delivery carries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct DeliveredEvent {
     pub id: EventId,
     pub sequence: i64,
-    /// Absent where what happened cannot be read.
+    /// Absent if the stored event can't be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<EventKind>,
-    /// "#42 release.deploy to api / production", "team SRE".
+    /// The event's subject, such as "#42 release.deploy to api / production" or "team SRE".
     pub subject: String,
 }
 
@@ -253,30 +252,30 @@ pub struct DeliveredEvent {
 pub struct AttemptView {
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = DateTime))]
     pub at: Timestamp,
-    /// The HTTP status of the answer, if there was one.
+    /// The HTTP status of the response, if there was one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<u16>,
-    /// Why it failed, as a sentence without a full stop; absent where it did not.
+    /// The reason for the failure, as a sentence without a full stop. Absent if the attempt succeeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
-    /// Milliseconds.
+    /// The attempt's duration in milliseconds.
     pub took_ms: u32,
-    /// The beginning of the answer's body, at most 4 kB.
+    /// The start of the response body, at most 4 kB.
     pub response: String,
 }
 
-/// A delivery with all that is known of it.
+/// A delivery with its body and all its attempts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct DeliveryDetail {
     pub delivery: DeliveryView,
-    /// What is sent.
+    /// The body that is sent.
     pub body: String,
-    /// The attempts, the oldest first.
+    /// The attempts, oldest first.
     pub attempts: Vec<AttemptView>,
 }
 
-/// How many deliveries are on their way again.
+/// The number of deliveries that were queued for a retry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Retried {

@@ -1,10 +1,11 @@
-//! Tables whose rows are never changed or removed, whatever the code above does. There is one exception: the words of an
-//! event can be erased.
+//! Triggers that make a table append-only, regardless of application code. The only exception is erasing an event's
+//! text.
 
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::sea_orm::DatabaseBackend;
 
-/// What an erasure leaves as it is. It replaces the subject and what happened, and of an event without a salt the id.
+/// The columns that an erasure must not change. An erasure replaces the event's subject and details, and also its id if
+/// it has no salt.
 const KEPT: [&str; 13] = [
     "organization_id",
     "sequence",
@@ -21,9 +22,10 @@ const KEPT: [&str; 13] = [
     "hash",
 ];
 
-/// When a row may be changed: never, but for an erasure of words, which removes the salt and leaves what proves it.
+/// Returns the SQL condition that allows an erasure, or `None` if the table allows no updates. An erasure removes the
+/// salt and keeps the data that verifies the event.
 async fn exception(manager: &SchemaManager<'_>, table: &str) -> Result<Option<String>, DbErr> {
-    // Migrations from before erasures forbid every change.
+    // Until a migration adds the `erased` column, all updates are forbidden.
     if table != "events" || !manager.has_column(table, "erased").await? {
         return Ok(None);
     }
@@ -37,7 +39,7 @@ async fn exception(manager: &SchemaManager<'_>, table: &str) -> Result<Option<St
     )))
 }
 
-/// Forbids it.
+/// Creates the triggers that forbid updates and deletes on `table`.
 pub async fn forbid(manager: &SchemaManager<'_>, table: &str) -> Result<(), DbErr> {
     let says = format!("{} are append-only", table.replace('_', " "));
     let exception = exception(manager, table).await?;
@@ -73,7 +75,7 @@ pub async fn forbid(manager: &SchemaManager<'_>, table: &str) -> Result<(), DbEr
     run(manager, &statements).await
 }
 
-/// Allows it for as long as a migration needs it, and no longer.
+/// Drops the triggers, so that a migration can change rows. The migration must call [`forbid`] afterwards.
 pub async fn allow(manager: &SchemaManager<'_>, table: &str) -> Result<(), DbErr> {
     let statements = match manager.get_database_backend() {
         DatabaseBackend::Postgres => vec![

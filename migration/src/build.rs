@@ -1,9 +1,9 @@
-//! Short ways to say what the migrations say often.
+//! Helpers that migrations use to create and drop tables and indexes.
 
 use sea_orm_migration::prelude::*;
 
-/// Creates a table from its columns, with foreign keys `(column, table, what happens on delete)`
-/// to the other table's `id`.
+/// Creates a table. Each entry of `references` is `(column, other table, on delete)`, a foreign key to the other
+/// table's `id`.
 pub async fn table(
     manager: &SchemaManager<'_>,
     name: &'static str,
@@ -43,7 +43,7 @@ pub async fn unique_where(
     manager.get_connection().execute_unprepared(&sql).await.map(|_| ())
 }
 
-/// A primary key of several columns.
+/// Like [`table`], but with a composite primary key.
 pub async fn keyed(
     manager: &SchemaManager<'_>,
     name: &'static str,
@@ -76,7 +76,7 @@ fn on(table: &'static str, columns: &[&'static str]) -> IndexCreateStatement {
     index
 }
 
-/// Drops tables, the last first.
+/// Drops tables in reverse order.
 pub async fn drop_all(manager: &SchemaManager<'_>, tables: &[&'static str]) -> Result<(), DbErr> {
     for name in tables.iter().rev() {
         manager.drop_table(Table::drop().table(*name).if_exists().to_owned()).await?;

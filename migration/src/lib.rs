@@ -1,8 +1,8 @@
-//! The database schema, for SQLite and PostgreSQL alike.
+//! The database schema for SQLite and PostgreSQL.
 //!
-//! Times are UTC to the microsecond. Structured values (targets, frozen policies, events) are JSON
-//! texts that only `service::store` reads and writes. Every table of an organization's things names
-//! the organization. What may exist once is unique here, whatever the code above believes.
+//! Times are in UTC, with microsecond precision. Structured values (targets, frozen policies, events) are JSON text
+//! that only `service::store` reads and writes. Every table with an organization's data has a column for the
+//! organization. The schema enforces uniqueness itself, and doesn't rely on application code.
 
 pub use sea_orm_migration::prelude::MigratorTrait;
 use sea_orm_migration::prelude::{DbErr, MigrationTrait};
@@ -65,8 +65,8 @@ mod m0047_duplicate_members;
 mod m0048_user_verification;
 mod m0049_code_host_ids;
 
-/// All migrations, in their order. [`up`] runs them in one transaction: some lift what keeps the log append-only
-/// until they are done.
+/// All migrations, in order. [`up`] runs them in one transaction, because some temporarily drop the audit log's
+/// append-only triggers.
 #[derive(Debug)]
 pub struct Migrator;
 
@@ -127,29 +127,29 @@ impl MigratorTrait for Migrator {
     }
 }
 
-/// Any number that nobody else takes for a lock in this database. It is held until the transaction ends.
+/// Takes an advisory lock until the transaction ends. The key is arbitrary, but nothing else in the database can use
+/// it.
 const POSTGRES_LOCK: &str = "SELECT pg_advisory_xact_lock(7261948023571)";
 
-/// How long to wait for another process that migrates a SQLite database.
+/// The time to wait for another process that is migrating a SQLite database.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Brings the database at `url` up to date, wholly or not at all. Processes that start together wait for each other, and
-/// an older server that still runs waits to write.
-///
-/// # Errors
-/// The database cannot be reached, or a migration fails.
+/// Migrates the database at `url` atomically. Processes that start together wait for each other, and an older server
+/// that is still running waits with its writes.
 pub async fn up(url: &str) -> Result<(), DbErr> {
     let database = connect(url).await?;
-    // Nothing to do needs no lock.
+    // Skip the lock if there is nothing to migrate.
     if pending(&database).await? == 0 {
         return database.close().await;
     }
-    // Who waits to begin with SQLite holds nothing that the one who writes waits for. A new file is not read meanwhile
-    // either, so that others wait here and then find nothing to do; one that a server has in use is.
+    // On SQLite, a process that waits to begin holds no lock that could block the writer. The exclusive mode also
+    // blocks reads of a new file, so other processes wait here and then find nothing to do. A file that a server is
+    // using stays readable.
     let postgres = database.get_database_backend() == DatabaseBackend::Postgres;
     let options = TransactionOptions {
         sqlite_transaction_mode: Some(SqliteTransactionMode::Exclusive),
-        // Who waited for the lock must see what was migrated meanwhile, whatever the database's default is.
+        // After waiting for the lock, a process must see the migrations that ran meanwhile, whatever the default
+        // isolation level is.
         isolation_level: postgres.then_some(IsolationLevel::ReadCommitted),
         ..TransactionOptions::default()
     };
@@ -162,10 +162,8 @@ pub async fn up(url: &str) -> Result<(), DbErr> {
     database.close().await
 }
 
-/// Whether [`up`] would change data at `url`: some migrations ran there, and others didn't. Only reads.
-///
-/// # Errors
-/// The database cannot be reached, or a newer program migrated it.
+/// Returns whether [`up`] would change existing data at `url`: some migrations have run there, but not all. Read-only.
+/// Fails if a newer release migrated the database.
 pub async fn is_outdated(url: &str) -> Result<bool, DbErr> {
     let database = connect(url).await?;
     let pending = pending(&database).await?;
@@ -180,10 +178,7 @@ async fn connect(url: &str) -> Result<DatabaseConnection, DbErr> {
     Database::connect(options).await
 }
 
-/// How many migrations the database still lacks. Only reads.
-///
-/// # Errors
-/// The database does not answer, or a newer program migrated it.
+/// Returns the number of pending migrations. Read-only. Fails if a newer release migrated the database.
 pub async fn pending(database: &impl ConnectionTrait) -> Result<usize, DbErr> {
     Ok(Migrator::get_pending_migrations_read_only(database).await?.len())
 }

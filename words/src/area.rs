@@ -1,4 +1,4 @@
-//! The files of texts of the crate that is being compiled.
+//! Loads the text files (`words/AREA.toml`) of the crate that is being compiled.
 
 use crate::text::{Entry, entries};
 use std::collections::BTreeMap;
@@ -7,7 +7,8 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
-/// Each file is read once. An editor's language server outlives changes, so the time of the last one counts, too.
+/// The parsed files by path. Entries are checked against the modification time, because a language server keeps running
+/// across edits.
 static READ: Mutex<BTreeMap<PathBuf, Area>> = Mutex::new(BTreeMap::new());
 
 struct Area {
@@ -29,7 +30,7 @@ pub fn entry(area: &str, key: &str) -> Result<Entry, String> {
     read[&path].entries.get(key).cloned().ok_or_else(|| format!("{name} has no text {key}"))
 }
 
-/// The paths of all of them.
+/// Returns the sorted paths of all text files.
 pub fn files() -> Result<Vec<String>, String> {
     let unreadable = |error| format!("the folder words can't be read: {error}");
     let mut files = Vec::new();

@@ -1,14 +1,14 @@
-//! What the code asks for: `area.key, name, other = value`.
+//! Parses and expands the arguments of `t!` and `rich!`: `area.key, name, other = value`.
 
 use crate::area;
 use crate::text::{COUNT, Entry, Text};
 use proc_macro2::{Ident, Spacing, TokenStream, TokenTree};
 use quote::{format_ident, quote};
 
-/// A text, and a value for each of its placeholders.
+/// A macro call: a text, and a value for each of its placeholders.
 pub struct Call {
     pub entry: Entry,
-    /// In the order of the call, in which they are evaluated.
+    /// The placeholder values in call order, which is also their evaluation order.
     values: Vec<(Ident, TokenStream)>,
 }
 
@@ -32,12 +32,12 @@ impl Call {
         Ok(Self { entry, values })
     }
 
-    /// The value of a placeholder.
+    /// Returns the expression for a placeholder.
     pub fn value(&self, name: &str) -> TokenStream {
         self.values.iter().filter(|(own, _)| own == name).map(|(_, value)| value.clone()).collect()
     }
 
-    /// The text, if it needs no values.
+    /// Returns the text if it has no placeholders.
     pub fn fixed(&self) -> Option<&str> {
         match &self.entry {
             Entry::Plain(text) => text.fixed(),
@@ -45,7 +45,7 @@ impl Call {
         }
     }
 
-    /// A literal, or an expression that makes a `String`.
+    /// Expands to a string literal, or to an expression that builds a `String`.
     pub fn string(mut self) -> TokenStream {
         if let Some(fixed) = self.fixed() {
             return quote!(#fixed);
@@ -73,7 +73,7 @@ impl Call {
     }
 }
 
-/// Reads `, name` and `, name = value`. A value can be markup, so it isn't parsed: it ends where the next name starts.
+/// Parses `, name` and `, name = value`. A value can be markup, so it isn't parsed: it ends at the next name.
 fn values(tokens: &[TokenTree]) -> Option<Vec<(Ident, TokenStream)>> {
     let mut rest = tokens.split_last().filter(|(last, _)| is(last, ',')).map_or(tokens, |(_, rest)| rest);
     let mut values = Vec::new();

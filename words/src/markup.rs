@@ -1,24 +1,24 @@
-//! Texts in the markup of `view!`.
+//! Expands `t!` and `rich!` calls inside `view!` markup.
 
 use crate::call::{Call, is};
 use crate::text::{Entry, Part};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use quote::quote;
 
-/// The markup with a literal for each fixed text, and with the parts of each rich text. All else stays for the compiler.
+/// Replaces each `t!` call with its expansion, and each `rich!` call with its parts. Leaves all other tokens unchanged.
 pub fn with_texts(markup: TokenStream) -> Result<TokenStream, String> {
     let tokens: Vec<TokenTree> = markup.into_iter().collect();
     let (mut written, mut rest) = (TokenStream::new(), tokens.as_slice());
     let mut open_tags = 0_usize;
     while let [first, after @ ..] = rest {
-        // The value of an attribute needs no braces.
+        // An attribute's value can be a call without braces.
         if let Some(call) = rest.get(..3).map(|call| called("t", call)).transpose()?.flatten() {
             written.extend(text(call));
             rest = &rest[3..];
             continue;
         }
         open_tags = (open_tags + usize::from(is(first, '<'))).saturating_sub(usize::from(is(first, '>')));
-        // Within a tag, braces can be those of an `if`.
+        // Inside a tag, braces can belong to an `if`, so only children are expanded.
         let child = if open_tags == 0 { in_braces(first)? } else { None };
         written.extend(child.unwrap_or_else(|| quote!(#first)));
         rest = after;
@@ -26,7 +26,7 @@ pub fn with_texts(markup: TokenStream) -> Result<TokenStream, String> {
     Ok(written)
 }
 
-/// What stands for the child `{t!(…)}` or `{rich!(…)}`.
+/// Expands the token if it's a `{t!(…)}` or `{rich!(…)}` child.
 fn in_braces(token: &TokenTree) -> Result<Option<TokenStream>, String> {
     let TokenTree::Group(group) = token else { return Ok(None) };
     if group.delimiter() != Delimiter::Brace {
@@ -39,7 +39,7 @@ fn in_braces(token: &TokenTree) -> Result<Option<TokenStream>, String> {
     Ok(called("t", &inside)?.map(text))
 }
 
-/// The call, if the tokens are one call of that macro.
+/// Parses the tokens if they are exactly one call of the macro `name`.
 fn called(name: &str, tokens: &[TokenTree]) -> Result<Option<Call>, String> {
     match tokens {
         [TokenTree::Ident(own), bang, TokenTree::Group(input)] if own == name && is(bang, '!') => {

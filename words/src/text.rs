@@ -1,19 +1,19 @@
-//! The format of a file of texts.
+//! Parses the TOML files that hold the texts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use toml::de::{DeTable, DeValue};
 
-/// The placeholder that chooses a form.
+/// The placeholder that selects the plural form.
 pub const COUNT: &str = "count";
 
-/// What a key stands for.
+/// The value of a key: one text, or singular and plural forms.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Entry {
     Plain(Text),
     Counted { one: Text, other: Text },
 }
 
-/// Words with placeholders, written as for `format!`.
+/// A text with placeholders in `format!` syntax.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Text {
     pub written: String,
@@ -26,7 +26,7 @@ pub enum Part {
     Placeholder(String),
 }
 
-/// The entries of a file, by key.
+/// Parses a file's contents into entries by key.
 pub fn entries(file: &str) -> Result<BTreeMap<String, Entry>, String> {
     let table = DeTable::parse(file).map_err(|error| error.to_string())?;
     let entries = table.get_ref().iter().map(|(key, value)| {
@@ -50,7 +50,7 @@ impl Entry {
         }
     }
 
-    /// The values that the code must give.
+    /// Returns the names of the placeholders that a call must supply.
     pub fn placeholders(&self) -> BTreeSet<&str> {
         match self {
             Self::Plain(text) => text.placeholders().collect(),
@@ -91,7 +91,7 @@ impl Text {
         })
     }
 
-    /// The text as people read it, if it has no placeholders.
+    /// Returns the text with braces unescaped, if it has no placeholders.
     pub fn fixed(&self) -> Option<&str> {
         match self.parts.as_slice() {
             [] => Some(""),
@@ -101,7 +101,7 @@ impl Text {
     }
 }
 
-/// The name of the `{name}` or `{name:format}` that a text starts with, and what follows it.
+/// Splits a leading `{name}` or `{name:format}` into the name and the remaining text.
 fn placeholder(text: &str) -> Option<(&str, &str)> {
     let (inside, after) = text.strip_prefix('{')?.split_once('}')?;
     let name = inside.split_once(':').map_or(inside, |(name, _)| name);

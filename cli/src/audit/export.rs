@@ -1,4 +1,4 @@
-//! `countersign audit export`: the log as a file.
+//! `countersign audit export`: downloads the audit log.
 
 use crate::client::{Client, Failure, Server, given};
 use crate::output::{Output, json, thousands};
@@ -9,7 +9,6 @@ use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
-/// What it is written as.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
     #[value(help = t!(help.audit_export_format_jsonl))]
@@ -68,10 +67,7 @@ pub struct Args {
     server: Server,
 }
 
-/// Writes the file.
-///
-/// # Errors
-/// When standard output cannot be written.
+/// Writes the export to the `--to` file, or to stdout.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let mut reader =
         match value_or_status(Client::new(&args.server).and_then(|client| download(args, &client)), streams)? {
@@ -118,7 +114,7 @@ fn download(args: &Args, client: &Client) -> Result<impl Read + use<>, Failure> 
     client.download("/audit-events/export", &query)
 }
 
-/// Copies it; the failure is that of reading, the error that of writing.
+/// Copies the download and returns its size in bytes. The outer error is for writing, the inner one for reading.
 fn copy(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, Failure>> {
     let (mut bytes, mut buffer) = (0, vec![0; 64 * 1024]);
     loop {
@@ -136,7 +132,7 @@ fn copy(reader: &mut impl Read, out: &mut dyn Write) -> io::Result<Result<u64, F
     }
 }
 
-/// Writes it beside its place, and puts it there when it is whole.
+/// Writes to `FILE.part`, and renames it once the download is complete.
 fn write(reader: &mut impl Read, file: &Path) -> Result<u64, Failure> {
     let unusable = |error: io::Error| Failure::Unusable(format!("{}: {error}", file.display()));
     let mut name = file.as_os_str().to_owned();
@@ -151,7 +147,7 @@ fn write(reader: &mut impl Read, file: &Path) -> Result<u64, Failure> {
         Ok(bytes)
     });
     written.inspect_err(|_| {
-        // What is told is why there is no export; a part that is left behind says so in its name.
+        // Report the original error. A leftover file is recognizable by its `.part` suffix.
         let _ = std::fs::remove_file(&part);
     })
 }

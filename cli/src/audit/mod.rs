@@ -1,4 +1,4 @@
-//! `countersign audit …`
+//! The `countersign audit` subcommands.
 
 mod export;
 mod verify;
@@ -22,10 +22,6 @@ enum Command {
     Verify(verify::Args),
 }
 
-/// Runs the command that was asked for, and gives the exit status.
-///
-/// # Errors
-/// When its output cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match &args.command {
         Command::Export(args) => export::run(args, streams),

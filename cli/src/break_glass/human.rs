@@ -1,11 +1,10 @@
-//! A break-glass session as text.
+//! Prints a break-glass session as text.
 
 use crate::output::{BOLD, DIM, RED, YELLOW, harmless, listed, span};
 use governance::Timestamp;
 use governance::wire::break_glass::{Debt, SessionState, SessionView};
 use std::io::{self, Write};
 
-/// Tells a session.
 pub fn print_session(session: &SessionView, now: Option<Timestamp>, out: &mut dyn Write) -> io::Result<()> {
     let holder = harmless(&session.holder.name);
     let (style, state) = match session.state {

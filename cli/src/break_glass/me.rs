@@ -1,4 +1,4 @@
-//! Who one is.
+//! Looks up the logged-in member.
 
 use crate::client::{Client, Failure};
 use serde::Deserialize;
@@ -14,10 +14,6 @@ struct Named {
     id: Uuid,
 }
 
-/// One's own id as a member.
-///
-/// # Errors
-/// The server cannot be reached, or nobody is signed in.
 pub fn me(client: &Client) -> Result<Uuid, Failure> {
     client.get("/session", &[]).map(|me: Me| me.member.id)
 }

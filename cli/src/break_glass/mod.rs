@@ -1,4 +1,4 @@
-//! `countersign break-glass …`
+//! The `countersign break-glass` subcommands.
 
 mod human;
 mod me;
@@ -28,10 +28,6 @@ enum Command {
     Status(status::Args),
 }
 
-/// Runs the command that was asked for, and gives the exit status.
-///
-/// # Errors
-/// When its output cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match &args.command {
         Command::Start(args) => start::run(args, streams),

@@ -1,4 +1,4 @@
-//! `countersign break-glass revoke [SESSION]`: in person.
+//! `countersign break-glass revoke [SESSION]`: ends a session. Requires a login, not an API token.
 
 use super::human::print_session;
 use super::me::me;
@@ -43,7 +43,7 @@ fn revoked(args: &Args, client: &Client) -> Result<SessionView, Failure> {
     client.post(&format!("/break-glass-sessions/{id}/revocation"), &RevokeBody { reason: args.reason.clone() })
 }
 
-/// One's own active session. There is one at a time, and few of others.
+/// Finds the current member's active session. A member has at most one, and all active sessions fit on one page.
 fn own(client: &Client) -> Result<BreakGlassSessionId, Failure> {
     let me = me(client)?;
     let page: Page<SessionView> = client.get("/break-glass-sessions", &[("status", "active"), ("limit", "200")])?;

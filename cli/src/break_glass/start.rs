@@ -1,4 +1,4 @@
-//! `countersign break-glass start`: in person.
+//! `countersign break-glass start`: starts a session. Requires a login, not an API token.
 
 use super::human::print_session;
 use super::tokens;

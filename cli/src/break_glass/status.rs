@@ -1,4 +1,5 @@
-//! `countersign break-glass status [SESSION]`
+//! `countersign break-glass status [SESSION]`: shows one session, all active sessions, or the sessions that need a
+//! review.
 
 use super::human::print_session;
 use crate::client::{Client, Failure, Server};
@@ -15,6 +16,7 @@ pub struct Args {
     #[arg(help = t!(help.break_glass_status_session))]
     #[arg(value_name = "SESSION")]
     session: Option<BreakGlassSessionId>,
+    // Lists the sessions that still need a review, instead of the active ones.
     #[arg(help = t!(help.break_glass_status_owing))]
     #[arg(long, conflicts_with = "session")]
     owing: bool,
@@ -25,10 +27,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Shows the sessions.
-///
-/// # Errors
-/// When they cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| Ok((seen(args, &client)?, client.now())));
     let (sessions, now) = match value_or_status(got, streams)? {

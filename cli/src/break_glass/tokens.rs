@@ -1,4 +1,4 @@
-//! Which of one's own API tokens are meant: by name, by the first characters of the secret, or by id.
+//! Resolves the current member's API tokens by name, secret prefix or id.
 
 use super::me::me;
 use crate::client::{Client, Failure};
@@ -6,10 +6,8 @@ use crate::output::{harmless, listed};
 use governance::wire::directory::TokenView;
 use uuid::Uuid;
 
-/// The ids of the tokens that are meant. Where all are named by id, nothing is asked.
-///
-/// # Errors
-/// A name that fits no token or several, or the server does not answer.
+/// Returns the ids of the named tokens. Skips the server call if all names are ids. Fails if a name matches no token or
+/// several.
 pub fn find(client: &Client, named: &[String]) -> Result<Vec<Uuid>, Failure> {
     let all_ids: Result<Vec<Uuid>, _> = named.iter().map(|named| named.parse::<Uuid>()).collect();
     if let Ok(ids) = all_ids {
@@ -32,14 +30,14 @@ fn one(own: &[TokenView], named: &str) -> Result<Uuid, Failure> {
     Err(Failure::Unusable(says))
 }
 
-/// "Deployments (csn_sMC9) and Nightly (csn_x7Qa)".
+/// Formats tokens as "Deployments (csn_sMC9) and Nightly (csn_x7Qa)".
 fn told<'a>(tokens: impl Iterator<Item = &'a TokenView>) -> String {
     let tokens: Vec<String> =
         tokens.map(|token| format!("{} ({})", harmless(&token.name), harmless(&token.prefix))).collect();
     listed(&tokens)
 }
 
-/// One's own tokens that are valid.
+/// Fetches the current member's tokens that aren't revoked or expired.
 fn own(client: &Client) -> Result<Vec<TokenView>, Failure> {
     let me = me(client)?;
     let mut all: Vec<TokenView> = client.list("/tokens", &[]).map_err(|failure| unlisted(failure, client))?;
@@ -49,7 +47,7 @@ fn own(client: &Client) -> Result<Vec<TokenView>, Failure> {
     Ok(all)
 }
 
-/// Who may not list tokens can still choose theirs on the page.
+/// Without permission to list tokens, users can pick theirs in the browser.
 fn unlisted(failure: Failure, client: &Client) -> Failure {
     if failure.code() != "missing-permission" {
         return failure;

@@ -1,4 +1,4 @@
-//! What the server answers, or what answers in its place.
+//! Parses HTTP responses from the server, or from a proxy in front of it.
 
 use super::clock::Clock;
 use super::{Failure, Problem};
@@ -8,23 +8,17 @@ use std::time::Duration;
 use ureq::http::{HeaderMap, Response, StatusCode};
 use ureq::{Body, Error};
 
-/// More than any answer holds.
+/// Larger than any real response.
 const MOST: u64 = 64 * 1024 * 1024;
 
-/// The value in an answer.
-///
-/// # Errors
-/// Whatever is no answer of a Countersign server, or is its refusal.
+/// Checks the status and parses the JSON body.
 pub fn read<T: DeserializeOwned>(answer: Result<Response<Body>, Error>, clock: &Clock) -> Result<T, Failure> {
     let mut answer = checked(answer, clock)?;
     let text = text(&mut answer)?;
     serde_json::from_str(&text).map_err(|_| Failure::Unreachable(foreign(answer.status())))
 }
 
-/// An answer that is no refusal, with its body unread.
-///
-/// # Errors
-/// As [`read`].
+/// Returns a successful response with its body unread, and maps all others to a failure. Also updates `clock`.
 pub fn checked(answer: Result<Response<Body>, Error>, clock: &Clock) -> Result<Response<Body>, Failure> {
     let mut answer = answer.map_err(|error| failed(&error))?;
     clock.set(answer.headers());
@@ -40,11 +34,11 @@ pub fn checked(answer: Result<Response<Body>, Error>, clock: &Clock) -> Result<R
     let away = |says| Failure::Away { says, status: Some(status.as_u16()), after };
     let problem = serde_json::from_str::<Problem>(&text(&mut answer)?);
     Err(match problem {
-        // Something between us and the server, or the server in its last moments: neither is a decision.
+        // A server error comes from a proxy or from a server that is shutting down, so it's temporary.
         Ok(problem) if status.is_server_error() => away(problem.detail),
         Err(_) if passes(status) => away(foreign(status)),
         Ok(mut problem) => {
-            // A pause of hours, as between nudges, is a refusal for a person; a limit is worth to wait for.
+            // Wait out rate limits only. A cooldown of hours, such as between nudges, is reported as a refusal.
             let limit = matches!(problem.code(), "too-many-attempts" | "rate-limited");
             problem.retry_after = limit.then(|| after.unwrap_or_default());
             Failure::Refused(Box::new(problem))
@@ -53,7 +47,7 @@ pub fn checked(answer: Result<Response<Body>, Error>, clock: &Clock) -> Result<R
     })
 }
 
-/// The session cookie that an answer sets, as it is to be sent: `name=value`.
+/// Returns the session cookie that a response sets, as `name=value`.
 pub fn session_cookie(headers: &HeaderMap) -> Option<String> {
     let set = headers.get_all("set-cookie").iter().filter_map(|value| value.to_str().ok());
     let mut pairs = set.filter_map(|value| value.split(';').next());
@@ -65,7 +59,8 @@ fn text(answer: &mut Response<Body>) -> Result<String, Failure> {
     answer.body_mut().with_config().limit(MOST).read_to_string().map_err(|error| failed(&error))
 }
 
-/// A connection that could not be made or was cut may be made the next time; one that is not trusted, never.
+/// Classifies a transport error. A failed or dropped connection is temporary, but an untrusted certificate is
+/// permanent.
 fn failed(error: &Error) -> Failure {
     let says = error.to_string();
     match error {
@@ -81,12 +76,12 @@ fn failed(error: &Error) -> Failure {
     }
 }
 
-/// Whether a later attempt may get past what answers in the server's place.
+/// Returns whether a retry can succeed after a proxy responded with this status.
 fn passes(status: StatusCode) -> bool {
     status.is_server_error() || matches!(status, StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS)
 }
 
-/// An answer that is not from a Countersign server: what most likely gave it, and what helps.
+/// Explains a response that didn't come from Countersign: its likely source, and how to fix it.
 fn foreign(status: StatusCode) -> String {
     match status {
         StatusCode::PAYLOAD_TOO_LARGE => t!(connection.proxy_size_limit, status),
@@ -99,7 +94,7 @@ fn foreign(status: StatusCode) -> String {
     }
 }
 
-/// `Retry-After` in seconds, which is how Countersign and proxies in front of it write it.
+/// Parses `Retry-After` as seconds, the format that Countersign and its proxies use.
 fn retry_after(headers: &HeaderMap) -> Option<Duration> {
     headers.get("retry-after")?.to_str().ok()?.trim().parse().ok().map(Duration::from_secs)
 }

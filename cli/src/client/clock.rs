@@ -1,4 +1,4 @@
-//! The server's clock: what it decides by. A clock of our own may be wrong, and then "time left" would be.
+//! Tracks the server's time. The local clock can be wrong, which would make "time left" wrong too.
 
 use chrono::{DateTime, TimeDelta, Utc};
 use governance::Timestamp;
@@ -6,12 +6,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 use ureq::http::HeaderMap;
 
-/// The `Date` of the last answer, and when it came. Copies are one clock.
+/// The `Date` header of the last response, and when that response arrived. Clones share the value.
 #[derive(Clone, Default)]
 pub struct Clock(Arc<Mutex<Option<(Timestamp, Instant)>>>);
 
 impl Clock {
-    /// Sets it by the headers of an answer that came just now.
+    /// Updates the clock from the headers of a response that just arrived.
     pub fn set(&self, headers: &HeaderMap) {
         let date = headers.get("date").and_then(|date| date.to_str().ok());
         if let Some(date) = date.and_then(|date| DateTime::parse_from_rfc2822(date).ok()) {
@@ -19,7 +19,7 @@ impl Clock {
         }
     }
 
-    /// What time it is at the server; `None` before it answered, or where it does not say.
+    /// Returns the server's current time, or `None` until a response has included a `Date` header.
     pub fn now(&self) -> Option<Timestamp> {
         let set = *self.0.lock().unwrap_or_else(PoisonError::into_inner);
         set.map(|(date, at)| date + TimeDelta::from_std(at.elapsed()).unwrap_or_default())

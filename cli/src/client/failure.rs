@@ -1,4 +1,4 @@
-//! What can stand between a command and what it asks for.
+//! The errors that a command can fail with.
 
 use crate::exit;
 use crate::output::{BOLD, DIM, RED};
@@ -9,30 +9,29 @@ use serde::Deserialize;
 use std::io::{self, Write};
 use std::time::Duration;
 
-/// Why a command did not get what it asked for.
 #[derive(Debug)]
 pub enum Failure {
-    /// The address, the certificates or the credentials cannot be used.
+    /// A local input is invalid or missing, such as the URL, an argument, a file or the credentials.
     Unusable(String),
-    /// No Countersign server answers there, and asking again would not help.
+    /// No Countersign server responds at the URL, and retrying won't help.
     Unreachable(String),
-    /// Nothing answers for now: the server restarts, or something on the way fails.
+    /// The server is temporarily unavailable: it's restarting, or the network or a proxy is failing.
     Away {
         says: String,
-        /// The HTTP status of what answered in its place, if anything did.
+        /// The HTTP status, if there was a response.
         status: Option<u16>,
-        /// For how long it asks to be left alone.
+        /// The delay from the `Retry-After` header.
         after: Option<Duration>,
     },
-    /// The server says no.
+    /// The server refused the operation.
     Refused(Box<Problem>),
 }
 
-/// What the server says when it refuses (RFC 9457).
+/// The body of an error response (RFC 9457).
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Problem {
-    /// The address at which its kind is explained.
+    /// The URL that documents the problem type.
     #[serde(rename = "type", default)]
     kind: String,
     pub title: String,
@@ -42,22 +41,22 @@ pub struct Problem {
     pub violations: Vec<Violation>,
     #[serde(default)]
     pub errors: Vec<FieldError>,
-    /// The newer request, where approving an older one has to be confirmed.
+    /// The newer request, if approving an older one needs confirmation.
     #[serde(default)]
     pub superseded_by: Option<RequestRef>,
-    /// What the change would make impossible, where it only has to be confirmed.
+    /// The policies that the change would make impossible to satisfy, if the change only needs confirmation.
     #[serde(default)]
     pub impact: Option<Impact>,
-    /// What confirms it.
+    /// The digest to pass with `--confirm`.
     #[serde(default)]
     pub confirm: Option<Digest>,
-    /// After how long to try again, where it is asked for too often.
+    /// The delay before a retry. Only set for rate limits.
     #[serde(skip)]
     pub retry_after: Option<Duration>,
 }
 
 impl Failure {
-    /// Tells it, and gives the exit status for it.
+    /// Prints the failure and returns its exit status.
     pub fn tell(&self, err: &mut dyn Write) -> io::Result<u8> {
         match self {
             Self::Unusable(says) => writeln!(err, "{RED}{}{RED:#}: {says}", t!(common.error))?,
@@ -69,7 +68,6 @@ impl Failure {
         Ok(self.status())
     }
 
-    /// The exit status for it.
     pub fn status(&self) -> u8 {
         match self {
             Self::Unusable(_) => exit::UNREADABLE,
@@ -78,7 +76,7 @@ impl Failure {
         }
     }
 
-    /// After how long at least it is worth to ask again; `None` where it is not.
+    /// Returns the minimum delay before a retry, or `None` if retrying won't help.
     pub fn again_after(&self) -> Option<Duration> {
         match self {
             Self::Away { after, .. } => Some(after.unwrap_or_default()),
@@ -87,7 +85,7 @@ impl Failure {
         }
     }
 
-    /// Whether nothing was done, because it was asked for too often: to ask again is safe, whatever was asked for.
+    /// Returns whether a rate limit rejected the call. The server did nothing, so any call is safe to retry.
     pub fn asked_too_often(&self) -> bool {
         match self {
             Self::Away { status, .. } => *status == Some(429),
@@ -96,13 +94,14 @@ impl Failure {
         }
     }
 
-    /// Whether the server is there and asks to be asked later, or undid what was asked for ([`Self::or_undone`]).
+    /// Returns whether the server is up but asks for a later retry, or rolled the call back
+    /// ([`Self::conflict_as_temporary`]).
     pub fn asks_for_a_pause(&self) -> bool {
         self.asked_too_often() || matches!(self, Self::Away { status: Some(409 | 503), .. })
     }
 
-    /// The same; worth to ask again where the server undid what was asked for, because somebody else was at it in the
-    /// same moment. Only for what can be in no other conflict.
+    /// Makes a `conflict` or `busy` refusal retryable: the server rolled the call back because of a concurrent change.
+    /// Only use this for calls that can't have any other kind of conflict.
     #[must_use]
     pub fn or_undone(self) -> Self {
         match self {
@@ -113,7 +112,7 @@ impl Failure {
         }
     }
 
-    /// The code of what the server refused; empty where it did not.
+    /// Returns the problem code of a refusal, or an empty string for other failures.
     pub fn code(&self) -> &str {
         match self {
             Self::Refused(problem) => problem.code(),
@@ -123,17 +122,17 @@ impl Failure {
 }
 
 impl Problem {
-    /// Its kind, in kebab-case and stable: `already-claimed`.
+    /// Returns the stable kebab-case code, such as `already-claimed`.
     pub fn code(&self) -> &str {
         self.kind.rsplit_once("#problem-").map_or("", |(_, code)| code)
     }
 
-    /// Tells what the server refused, with every violation and every field.
+    /// Prints the refusal with all its violations, field errors and hints.
     pub fn tell(&self, err: &mut dyn Write) -> io::Result<()> {
         let says = if self.detail.is_empty() { &self.title } else { &self.detail };
         writeln!(err, "{RED}{}{RED:#}: {says}", t!(connection.refused))?;
         for Violation { code, message, policy } in &self.violations {
-            // Many messages begin with the policy themselves.
+            // Many messages already start with the policy name.
             let policy = policy.as_deref().filter(|policy| !message.starts_with(policy));
             let policy = policy.map_or_else(String::new, |policy| format!("{policy}: "));
             writeln!(err, "  {BOLD}{policy}{BOLD:#}{message} {DIM}({code}){DIM:#}")?;

@@ -1,4 +1,4 @@
-//! Jobs that need no stored API token: they get one for the ID token that GitHub Actions or GitLab gives to them.
+//! Authenticates CI jobs without a stored API token, by exchanging the ID token from GitHub Actions or GitLab for one.
 
 use super::answer::read;
 use super::{Client, Failure, connections};
@@ -8,12 +8,12 @@ use serde::Deserialize;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// How long an API token lasts at least, less a little for the way.
+/// The API token's minimum lifetime, minus a margin for network delays.
 const LASTS: Duration = Duration::from_secs(55 * 60);
-/// After how long a new one is asked for, where the job gets more than one ID token.
+/// Only applies to jobs that can get more than one ID token.
 const RENEWED: Duration = Duration::from_secs(30 * 60);
 
-/// A job, and the API token that it got. Copies share it.
+/// The credential of a CI job. Clones share the cached API token.
 #[derive(Clone)]
 pub struct Job {
     source: Source,
@@ -21,17 +21,16 @@ pub struct Job {
     session: Arc<Mutex<Option<Session>>>,
 }
 
-/// Which service account a job asks for. Needed only where several trust it.
+/// Selects the job's service account. Only needed if several service accounts trust the job.
 #[derive(Clone)]
 pub struct Wanted {
     pub organization: Option<String>,
     pub service_account: Option<String>,
 }
 
-/// Where ID tokens come from.
 #[derive(Clone)]
 enum Source {
-    /// This one was given, and works once.
+    /// An ID token that the user passed in. Can be exchanged only once.
     Given(String),
     GitHub(IdTokens),
 }
@@ -42,12 +41,11 @@ struct Session {
 }
 
 impl Job {
-    /// A job with an ID token.
     pub fn with(id_token: &str, wanted: Wanted) -> Self {
         Self::of(Source::Given(id_token.to_owned()), wanted)
     }
 
-    /// A job that GitHub Actions gives ID tokens to, if this is one.
+    /// Returns `None` unless this process is a GitHub Actions job that can get ID tokens.
     pub fn at_github(wanted: Wanted) -> Option<Self> {
         Some(Self::of(Source::GitHub(IdTokens::here()?), wanted))
     }
@@ -56,10 +54,7 @@ impl Job {
         Self { source, wanted, session: Arc::default() }
     }
 
-    /// An API token that works now. It's asked for when it's needed first, and again while people take their time.
-    ///
-    /// # Errors
-    /// GitHub gives no ID token; the server can't be reached, or refuses.
+    /// Returns a valid API token. Fetches it on first use, and refreshes it during long waits for approval.
     pub fn token(&self, client: &Client) -> Result<String, Failure> {
         let mut session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
         let once = matches!(self.source, Source::Given(_));
@@ -74,7 +69,7 @@ impl Job {
                 Ok(token)
             }
             Err(failure) => match &*session {
-                // The one before still works.
+                // The previous token is still valid.
                 Some(Session { token, began }) if began.elapsed() < LASTS => Ok(token.clone()),
                 _ => Err(failure),
             },
@@ -93,7 +88,6 @@ impl Job {
     }
 }
 
-/// An ID token for an audience.
 fn from_github(IdTokens { url, token }: &IdTokens, audience: &str) -> Result<String, Failure> {
     #[derive(Deserialize)]
     struct Answer {

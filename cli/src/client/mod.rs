@@ -1,7 +1,7 @@
-//! Talking to a Countersign server.
+//! The HTTP client for a Countersign server.
 //!
-//! Whatever is asked is asked with patience, here and nowhere else: what may be asked for twice again as soon as the
-//! server can be asked, all else only where the server did nothing.
+//! All retries happen here. Idempotent calls are retried after temporary failures. Other calls are retried only after a
+//! rate limit, when the server is known to have done nothing.
 
 mod answer;
 mod clock;
@@ -31,11 +31,11 @@ use ureq::{Agent, RequestBuilder};
 const TIMEOUT: Duration = Duration::from_secs(60);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A server that can be asked. Copies share their connections.
+/// A client for one server. Clones share the connection pool.
 #[derive(Clone)]
 pub struct Client {
     agent: Agent,
-    /// Without a slash at its end.
+    /// The base URL, without a trailing slash.
     url: String,
     credential: Credential,
     clock: Clock,
@@ -43,95 +43,73 @@ pub struct Client {
 }
 
 impl Client {
-    /// A client on behalf of a token or a person.
-    ///
-    /// # Errors
-    /// An address, a file of certificates or kept credentials that cannot be used, or none.
+    /// Creates a client with the first available credential: see [`ServerArgs::credential`].
     pub fn new(server: &Server) -> Result<Self, Failure> {
         let client = Self::anonymous(&server.place)?;
         Ok(Self { credential: server.credential(&client.url)?, ..client })
     }
 
-    /// A client on behalf of a person, for what API tokens never do.
-    ///
-    /// # Errors
-    /// As [`Self::new`].
+    /// Creates a client with the saved login session, for operations that API tokens can't perform.
     pub fn in_person(place: &Place) -> Result<Self, Failure> {
         let client = Self::anonymous(place)?;
         Ok(Self { credential: server::person(&client.url)?, ..client })
     }
 
-    /// A client on behalf of a person who is signed in, otherwise of a token: for lists that tell a person more.
-    ///
-    /// # Errors
-    /// As [`Self::new`].
+    /// Creates a client that prefers the saved login session to a token, for lists that show a logged-in member more.
     pub fn of_person_or_token(server: &Server) -> Result<Self, Failure> {
         Self::in_person(&server.place).or_else(|_| Self::new(server))
     }
 
-    /// A client on behalf of nobody yet.
-    ///
-    /// # Errors
-    /// An address or a file of certificates that cannot be used.
+    /// Creates a client without a credential.
     pub fn anonymous(place: &Place) -> Result<Self, Failure> {
         let url = place.url()?;
         let (agent, credential) = (connections(&url, place.ca_file.as_deref())?, Credential::Nobody);
         Ok(Self { agent, url, credential, clock: Clock::default(), patience: Patience::brief() })
     }
 
-    /// The same with another patience than that of a moment.
+    /// Returns a copy that uses `retrier` instead of the default, [`Retrier::fail_fast`].
     pub fn patient(&self, patience: &Patience) -> Self {
         Self { patience: patience.clone(), ..self.clone() }
     }
 
-    /// The same on behalf of a token.
     pub fn with_token(self, token: &str) -> Self {
         Self { credential: Credential::Token(token.to_owned()), ..self }
     }
 
-    /// The same on behalf of the person of a session.
     pub fn with_session(self, cookie: &str) -> Self {
         Self { credential: Credential::Session(cookie.to_owned()), ..self }
     }
 
-    /// Whether it acts on behalf of a person.
     pub fn is_person(&self) -> bool {
         matches!(self.credential, Credential::Session(_))
     }
 
-    /// Whether it acts with an API token that was given to it. For a job that proves who it is, the server knows who started
-    /// it.
+    /// Returns whether the client uses a configured API token. False for a CI job with an ID token, because the server
+    /// already knows who started that job.
     pub fn has_token(&self) -> bool {
         matches!(self.credential, Credential::Token(_))
     }
 
-    /// The server's address, without a slash at its end.
+    /// Returns the base URL, without a trailing slash.
     pub fn url(&self) -> &str {
         &self.url
     }
 
-    /// The address of a page.
     pub fn page(&self, path: &str) -> String {
         format!("{}{path}", self.url)
     }
 
-    /// What time it is at the server; `None` before it answered, or where it does not say.
+    /// Returns the server's current time, or `None` until a response has included a `Date` header.
     pub fn now(&self) -> Option<Timestamp> {
         self.clock.now()
     }
 
-    /// Reads what is at a path below the API's.
-    ///
-    /// # Errors
-    /// The server cannot be reached, or refuses.
+    /// Sends a GET request. In all methods, `path` is relative to `/api/v1`.
     pub fn get<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Result<T, Failure> {
         self.get_then(path, query, query)
     }
 
-    /// The same; where it has to be asked for again, then with another query.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
+    /// Like [`Self::get`], but retries use `retry_query`.
     pub fn get_then<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -146,10 +124,7 @@ impl Client {
         })
     }
 
-    /// Every item of a list below the API's, page by page.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
+    /// Fetches all pages of a list.
     pub fn list<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Result<Vec<T>, Failure> {
         let (mut all, mut after) = (Vec::new(), None::<String>);
         loop {
@@ -165,27 +140,18 @@ impl Client {
         }
     }
 
-    /// Sends a body to a path.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
+    /// Sends a POST request that isn't idempotent, so it's retried only after a rate limit.
     pub fn post<T: DeserializeOwned>(&self, path: &str, body: &impl Serialize) -> Result<T, Failure> {
         self.patience.ask_once(|| self.posted(path, None, body))
     }
 
-    /// Sends a body to a path, where a repeat with the same key does nothing more.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
+    /// Sends a POST request with an idempotency key, which makes retries safe.
     pub fn post_once<T: DeserializeOwned>(&self, path: &str, key: &str, body: &impl Serialize) -> Result<T, Failure> {
         self.patience.ask(|| self.posted(path, Some(key), body))
     }
 
-    /// Sends a body to a path, where a repeat does nothing more, by its key or by itself, and where no conflict lasts:
-    /// it is sent again where the server undid it, too.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
+    /// Sends a POST request, and also retries if the server rolled it back because of a conflict. The request must be
+    /// idempotent, by `key` or by nature, and its conflicts must be temporary.
     pub fn insist<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -203,10 +169,7 @@ impl Client {
         read(request.send_json(body), &self.clock)
     }
 
-    /// Sends a body to a path, and gives the answer with the session cookie that it sets.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
+    /// Posts a login, and returns the response with the session cookie that it sets.
     pub fn sign_in<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -219,10 +182,7 @@ impl Client {
         })
     }
 
-    /// Sets what is at a path.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
+    /// Sends a PUT request, which is retried only after a rate limit.
     pub fn put<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -235,18 +195,11 @@ impl Client {
         })
     }
 
-    /// Removes what is at a path.
-    ///
-    /// # Errors
-    /// As [`Self::get`].
     pub fn delete(&self, path: &str) -> Result<(), Failure> {
         self.patience.ask(|| checked(self.known(self.agent.delete(self.api(path)))?.call(), &self.clock).map(|_| ()))
     }
 
-    /// Reads a file, however long it takes as long as something comes.
-    ///
-    /// # Errors
-    /// As [`Self::get`]; reading fails where the file is cut off.
+    /// Streams a file, with no timeout for the body. The reader fails if the download is cut off.
     pub fn download(&self, path: &str, query: &[(&str, &str)]) -> Result<impl Read + use<>, Failure> {
         self.patience.ask(|| {
             let request = self.known(self.agent.get(self.api(path)))?.query_pairs(query.iter().copied());
@@ -255,7 +208,6 @@ impl Client {
         })
     }
 
-    /// A request that says who asks.
     fn known<B>(&self, request: RequestBuilder<B>) -> Result<RequestBuilder<B>, Failure> {
         let bearer = |token: &str| format!("Bearer {token}");
         Ok(match &self.credential {
@@ -271,21 +223,21 @@ impl Client {
     }
 }
 
-/// Of some parameters those that were given.
+/// Returns the query parameters that have a value.
 pub fn given<'a, const N: usize>(
     parameters: [(&'static str, &'a Option<String>); N],
 ) -> impl Iterator<Item = (&'static str, &'a str)> {
     parameters.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?)))
 }
 
-/// Connections to an address, which trust the certificates of a file or those that everyone does.
+/// Builds an HTTP agent for `url` that trusts the certificates in `ca_file`, or else the public root certificates.
 fn connections(url: &str, ca_file: Option<&Path>) -> Result<Agent, Failure> {
     let bad = || Failure::Unusable(t!(connection.bad_url, url));
     let uri: Uri = url.parse().map_err(|_| bad())?;
     let host = uri.host().filter(|_| matches!(uri.scheme_str(), Some("http" | "https"))).ok_or_else(bad)?;
     let mut config = Agent::config_builder()
         .http_status_as_error(false)
-        // An address that moved is told, not followed: the token is for this one.
+        // Report redirects instead of following them, because the token is only meant for this server.
         .max_redirects(0)
         .timeout_global(Some(TIMEOUT))
         .timeout_connect(Some(CONNECT_TIMEOUT))

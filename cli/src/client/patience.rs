@@ -1,4 +1,4 @@
-//! Asking again: the server asks for a pause, or is away. It restarts, a proxy in front of it fails, a connection is cut.
+//! Retries with exponential backoff when the server is rate-limiting or temporarily unavailable.
 
 use super::Failure;
 use crate::output::span;
@@ -7,51 +7,44 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// The pause after the first failure; each one after it is twice as long.
+/// The delay after the first failure. Doubles with each retry.
 const FIRST: Duration = Duration::from_millis(500);
-/// The longest pause.
 const LONGEST: Duration = Duration::from_secs(15);
-/// For how long a command that has no `--patience` keeps a pause that is asked for: limits are counted by the minute.
+/// The retry time limit for commands without `--patience`. Rate limits are counted per minute.
 const BRIEF: Duration = Duration::from_secs(60);
-/// How soon it is noticed that somebody gave up.
+/// The interval at which a sleeping retry checks whether it was cancelled.
 const NOTICE: Duration = Duration::from_millis(50);
 
-/// For how long to ask again. Copies are one: who gives up, gives up for all.
+/// Retries calls until a timeout. Clones share state, so cancelling one cancels all.
 #[derive(Clone)]
 pub struct Patience {
     longest: Duration,
-    /// Whether a server that is away is waited for, besides one that asks for a pause.
+    /// Whether to retry when the server is down, not only when it's busy.
     away: bool,
     given_up: Arc<AtomicBool>,
     trouble: Arc<Mutex<Option<String>>>,
 }
 
 impl Patience {
-    /// Patience that ends where nothing answered for so long.
+    /// Creates a retrier that retries all temporary failures until `timeout`.
     pub fn new(longest: Duration) -> Self {
         Self { longest, away: true, given_up: Arc::default(), trouble: Arc::default() }
     }
 
-    /// Patience with a server that asks for a pause, for a minute at most. That none is there is told at once: whoever
-    /// typed the command mistyped the address, perhaps.
+    /// Creates a retrier that waits up to a minute for a busy server. An unreachable server fails at once, because the
+    /// cause is often a mistyped URL.
     pub fn brief() -> Self {
         Self { away: false, ..Self::new(BRIEF) }
     }
 
-    /// Asks, and asks again as long as that is worth it.
+    /// Calls `operation` and retries temporary failures. Returns the last failure if it stops retrying.
     ///
-    /// What is asked for must be harmless to ask for twice: the answer may have been lost on its way.
-    ///
-    /// # Errors
-    /// The last failure, when asking again is not worth it or patience is at its end.
+    /// The operation must be idempotent, because a response can get lost after the server has acted.
     pub fn ask<T>(&self, ask: impl FnMut() -> Result<T, Failure>) -> Result<T, Failure> {
         self.again(|failure| self.away || failure.asks_for_a_pause(), ask)
     }
 
-    /// The same for what must not be done twice: it is asked for again only where nothing was done.
-    ///
-    /// # Errors
-    /// As [`Self::ask`].
+    /// Calls `operation` and retries only after a rate limit, when the server is known to have done nothing.
     pub fn ask_once<T>(&self, ask: impl FnMut() -> Result<T, Failure>) -> Result<T, Failure> {
         self.again(Failure::asked_too_often, ask)
     }
@@ -71,7 +64,7 @@ impl Patience {
                 Err(failure) => failure,
             };
             let Some(least) = failure.again_after().filter(|_| worth(&failure)) else { return Err(failure) };
-            // Many pipelines wait for one server: they do not all come back at the same moment.
+            // Add jitter, so the pipelines that wait for one server don't all retry at the same moment.
             let wait = pause.mul_f64(rand::random_range(0.5..1.0)).max(least);
             let left = self.longest.saturating_sub(began.elapsed());
             if wait > left || self.given_up() {
@@ -84,12 +77,12 @@ impl Patience {
         }
     }
 
-    /// Ends it after the attempt that is under way.
+    /// Stops retrying after the current attempt.
     pub fn give_up(&self) {
         self.given_up.store(true, Ordering::Relaxed);
     }
 
-    /// What is wrong while it asks again.
+    /// Returns the text for the status line while a retry is pending.
     pub fn trouble(&self) -> Option<String> {
         self.trouble.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -130,7 +123,7 @@ mod tests {
         Failure::Away { says: String::new(), status, after: Some(Duration::from_secs(after)) }
     }
 
-    /// How often it is asked for where the first answer is a failure.
+    /// Counts the attempts for an operation that fails once and then succeeds.
     fn asked(
         failure: impl Fn() -> Failure,
         by: impl Fn(&mut dyn FnMut() -> Result<(), Failure>) -> Result<(), Failure>,

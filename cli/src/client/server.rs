@@ -1,11 +1,11 @@
-//! Which server, and on whose behalf.
+//! The arguments that select the server and the credential.
 
 use super::Failure;
 use super::job::{Job, Wanted};
 use crate::credentials::{Credentials, Kept};
 use std::path::PathBuf;
 
-/// Where the server is.
+/// The server's URL and CA file, without a credential.
 #[derive(clap::Args)]
 #[command(next_help_heading = t!(help.server_heading))]
 pub struct Place {
@@ -17,7 +17,7 @@ pub struct Place {
     pub ca_file: Option<PathBuf>,
 }
 
-/// Which server, and on whose behalf.
+/// The connection arguments, plus the arguments that select a credential.
 #[derive(clap::Args)]
 #[command(next_help_heading = t!(help.server_heading))]
 pub struct Server {
@@ -37,22 +37,20 @@ pub struct Server {
     service_account: Option<String>,
 }
 
-/// How a command shows who asks.
+/// The credential that the client authenticates with.
 #[derive(Clone)]
 pub enum Credential {
     Nobody,
     Token(String),
-    /// A job of a pipeline that proves who it is.
+    /// A CI job that authenticates with an ID token.
     Job(Job),
-    /// The cookie of a session: a person.
+    /// The cookie of a member's login session.
     Session(String),
 }
 
 impl Place {
-    /// The address without a slash at its end: the one given, or the only one that was signed in to.
-    ///
-    /// # Errors
-    /// None is given, and the kept ones leave it open.
+    /// Returns the URL without a trailing slash. Defaults to the server with saved credentials, if there is exactly
+    /// one.
     pub fn url(&self) -> Result<String, Failure> {
         if let Some(url) = given(self.url.as_deref()) {
             return Ok(url.trim_end_matches('/').to_owned());
@@ -64,11 +62,8 @@ impl Place {
 }
 
 impl Server {
-    /// The given token, or what was kept for this address: a token before a session. Otherwise what GitHub Actions gives to
-    /// its jobs.
-    ///
-    /// # Errors
-    /// There is neither.
+    /// Returns the first available credential: `--token`, `--id-token`, the saved token for `url`, the saved session,
+    /// or an ID token from GitHub Actions.
     pub fn credential(&self, url: &str) -> Result<Credential, Failure> {
         if let Some(token) = given(self.token.as_deref()) {
             return Ok(Credential::Token(token.to_owned()));
@@ -88,19 +83,15 @@ impl Server {
     }
 }
 
-/// What is kept of a person for this address. Tokens never review and never break the glass, so that a given
-/// one does not count.
-///
-/// # Errors
-/// Nobody is signed in.
+/// Returns the saved login session for `url`. Ignores tokens, because they can't review or start break-glass.
 pub fn person(url: &str) -> Result<Credential, Failure> {
     let ask = t!(login.needs_person);
     let session = Credentials::load()?.of(url).session;
     session.map(|session| Credential::Session(session.cookie)).ok_or_else(|| Failure::Unusable(ask.to_owned()))
 }
 
-/// A value that is there: pipelines set variables without a value for secrets that they lack. A byte order mark comes
-/// from a file that was saved on Windows.
+/// Trims a value and treats an empty one as unset, because pipelines set empty variables for missing secrets. Also
+/// strips the byte order mark of files saved on Windows.
 fn given(text: Option<&str>) -> Option<&str> {
     text.map(|text| text.trim_start_matches('\u{feff}').trim()).filter(|text| !text.is_empty())
 }

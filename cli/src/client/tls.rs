@@ -1,13 +1,10 @@
-//! Whom to trust.
+//! TLS configuration for `--ca-file`.
 
 use super::Failure;
 use std::path::Path;
 use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, parse_pem};
 
-/// Trusts the certificates of a file and no others.
-///
-/// # Errors
-/// A file that cannot be read or holds none.
+/// Builds a configuration that trusts only the certificates in a PEM file. Fails if the file contains none.
 pub fn trusting(file: &Path) -> Result<TlsConfig, Failure> {
     let name = file.display();
     let pem = std::fs::read(file).map_err(|error| Failure::Unusable(format!("{name}: {error}")))?;

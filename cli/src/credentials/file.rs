@@ -1,4 +1,4 @@
-//! The file of credentials.
+//! Reads and writes the credentials file.
 
 use super::Credentials;
 use crate::client::Failure;
@@ -8,21 +8,18 @@ use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-/// Read and written by its owner alone.
+/// Only the owner can read and write the file.
 const FILE_MODE: u32 = 0o600;
 const FOLDER_MODE: u32 = 0o700;
 
-/// Where it is: in `$XDG_CONFIG_HOME`, or in `~/.config`.
+/// Returns the file's path under `$XDG_CONFIG_HOME` or `~/.config`.
 pub fn path() -> Option<PathBuf> {
     let folder = |name: &str| std::env::var_os(name).filter(|value: &OsString| !value.is_empty()).map(PathBuf::from);
     let config = folder("XDG_CONFIG_HOME").or_else(|| folder("HOME").map(|home| home.join(".config")))?;
     Some(config.join("countersign/credentials.json"))
 }
 
-/// What it holds; nothing where it is not there.
-///
-/// # Errors
-/// Others may read it, or nobody can.
+/// Reads the file. A missing file counts as empty. Fails if other users have access to it.
 pub fn load(path: &Path) -> Result<Credentials, Failure> {
     let unusable = |why: String| Failure::Unusable(format!("{}: {why}", path.display()));
     let text = match std::fs::read_to_string(path) {
@@ -37,10 +34,7 @@ pub fn load(path: &Path) -> Result<Credentials, Failure> {
     serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|error| unusable(error.to_string()))
 }
 
-/// Writes it beside its place and puts it there at once, so that nobody ever reads half of it.
-///
-/// # Errors
-/// A folder that cannot be made or written.
+/// Writes a temporary file and renames it, so readers never see a partial file.
 pub fn save(path: &Path, credentials: &Credentials) -> Result<(), Failure> {
     write(path, credentials).map_err(|error| Failure::Unusable(format!("{}: {error}", path.display())))
 }
@@ -59,7 +53,7 @@ fn write(path: &Path, credentials: &Credentials) -> io::Result<()> {
         std::fs::rename(&beside, path)
     });
     written.inspect_err(|_| {
-        // It failed already; that a file is left behind is the lesser fault.
+        // Report the original error, even if the cleanup fails too.
         let _ = std::fs::remove_file(&beside);
     })
 }

@@ -1,13 +1,10 @@
-//! Confirming with a code that one is there, where the server asks for that.
+//! Step-up authentication: prompts for a second-factor code when the server requires one.
 
 use super::secret;
 use crate::client::{Client, Failure};
 use serde_json::{Value, json};
 
-/// Does what must perhaps be confirmed. If the server asks for that, this asks for a code, and does it again.
-///
-/// # Errors
-/// As `act`; no code, or a wrong one.
+/// Calls `operation`. If the server requires step-up authentication, prompts for a code and calls it again.
 pub fn confirmed<T>(client: &Client, act: impl Fn() -> Result<T, Failure>) -> Result<T, Failure> {
     match act() {
         Err(refused) if asks_for_code(&refused) => {

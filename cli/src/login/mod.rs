@@ -1,7 +1,7 @@
 //! `countersign login` and `countersign logout`.
 //!
-//! An API token is for pipelines: it opens and claims, and never reviews. A session is a person: it reviews, too.
-//! Both can be kept for one server.
+//! An API token is for pipelines: it can open and claim requests, but can't review them. A login session can also
+//! review. Both can be saved for the same server.
 
 mod confirm;
 mod secret;

@@ -1,13 +1,10 @@
-//! A secret: typed without being shown, or read from standard input.
+//! Reads a secret from a hidden prompt or from stdin.
 
 use crate::client::Failure;
 use std::io::{self, BufRead, IsTerminal};
 
-/// Asks for it on the terminal, or takes the first line of standard input where that is none. A secret is no
-/// argument: others see those.
-///
-/// # Errors
-/// Nothing is given.
+/// Prompts for a secret, or reads the first line of stdin if it isn't a terminal. Fails if the secret is empty. Secrets
+/// aren't passed as arguments, because other users can see those.
 pub fn read(what: &str) -> Result<String, Failure> {
     let typed = if io::stdin().is_terminal() { rpassword::prompt_password(format!("{what}: ")) } else { line() };
     let typed = typed.map_err(|error| Failure::Unusable(format!("{what}: {error}")))?;
@@ -19,7 +16,6 @@ pub fn read(what: &str) -> Result<String, Failure> {
     }
 }
 
-/// The secret without the byte order mark and the line break that a file can have.
 fn without_frame(typed: &str) -> &str {
     typed.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n'])
 }

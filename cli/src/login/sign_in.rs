@@ -1,4 +1,4 @@
-//! `countersign login`
+//! `countersign login`: saves an API token or a login session.
 
 use super::{confirm, secret};
 use crate::client::{Client, Failure, Place};
@@ -28,7 +28,7 @@ pub struct Args {
     place: Place,
 }
 
-/// On whose behalf one acts, as `GET /session` tells it.
+/// The response of `GET /session`.
 #[derive(Serialize, Deserialize)]
 struct Me {
     member: Ref,
@@ -38,10 +38,7 @@ struct Me {
     scopes: Option<Vec<String>>,
 }
 
-/// Checks the secret, keeps it, and tells who one is.
-///
-/// # Errors
-/// When that cannot be written.
+/// Verifies and saves the credential, and prints the logged-in member.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::anonymous(&args.place).and_then(|client| match &args.email {
         Some(email) => in_person(args, email, client),

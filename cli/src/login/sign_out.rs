@@ -1,4 +1,4 @@
-//! `countersign logout`
+//! `countersign logout`: deletes the saved credentials and ends the login session.
 
 use crate::client::{Client, Failure, Place};
 use crate::credentials::Credentials;
@@ -18,18 +18,13 @@ pub struct Args {
     place: Place,
 }
 
-/// What was forgotten.
 struct Forgotten {
     url: String,
     anything: bool,
-    /// Why the session may go on at the server.
+    /// The result of ending the session on the server. After an error, the session can still be active.
     session: Result<(), Failure>,
 }
 
-/// Forgets what is kept, and ends the session.
-///
-/// # Errors
-/// When that cannot be told.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let Forgotten { url, anything, session } = match value_or_status(forget(args), streams)? {
         Ok(forgotten) => forgotten,
@@ -58,7 +53,7 @@ fn forget(args: &Args) -> Result<Forgotten, Failure> {
     let anything = kept.is_some();
     let session = match kept.and_then(|kept| kept.session) {
         Some(session) => match client.with_session(&session.cookie).delete("/session") {
-            // It has ended already.
+            // The session has already ended.
             Err(failure) if failure.code() == "unauthenticated" => Ok(()),
             other => other,
         },

@@ -1,4 +1,4 @@
-//! `countersign policy actions`: a line for every action that can be protected.
+//! `countersign policy actions`: lists the actions that policies can cover.
 
 use crate::client::{Client, Server};
 use crate::output::{BOLD, DIM, Output, json};
@@ -20,10 +20,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Lists the actions.
-///
-/// # Errors
-/// When the list cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| client.list::<ActionView>("/actions", &[]));
     let mut actions = match value_or_status(got, streams)? {

@@ -1,4 +1,4 @@
-//! `countersign policy apply FILE…`: policies and bindings become what policy files say.
+//! `countersign policy apply FILE…`: updates policies and bindings to match policy files.
 
 use super::plan;
 use super::sources::Sources;
@@ -37,21 +37,19 @@ pub struct Args {
     server: Server,
 }
 
-/// What was planned, and what came of it.
+/// The JSON output: the plan, and the result of applying it.
 #[derive(Serialize)]
 struct Applied {
     plan: Plan,
+    /// Whether the changes were applied or need approval.
     #[serde(flatten)]
     gated: Gated,
-    /// Where the request is that waits for approval.
+    /// The URL of the request, if the changes need approval.
     #[serde(skip_serializing_if = "Option::is_none")]
     url: Option<String>,
 }
 
-/// Plans, tells the plan, applies it and tells what came of it.
-///
-/// # Errors
-/// When that cannot be written.
+/// Fetches and prints the plan, applies it, and prints the result.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let Some(sources) = Sources::read(&args.files, streams.err)? else { return Ok(exit::UNREADABLE) };
     let client = match value_or_status(Client::new(&args.server), streams)? {
@@ -91,7 +89,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(status)
 }
 
-/// Applies exactly what was planned.
+/// Applies the files. The base digest makes sure that exactly the planned changes are applied.
 fn put(args: &Args, sources: &Sources, plan: &Plan, client: &Client) -> Result<Gated, Failure> {
     let base = args.base.unwrap_or(plan.base).to_string();
     let prune = args.prune.to_string();

@@ -1,4 +1,4 @@
-//! `countersign policy export`: what there is, as a file.
+//! `countersign policy export`: prints the current policies and bindings as a policy file.
 
 use crate::client::{Client, Server};
 use crate::output::{Output, json};
@@ -17,7 +17,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Writes the file to standard output.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| client.get::<PolicyFile>("/policy-set", &[]));
     match value_or_status(got, streams)? {

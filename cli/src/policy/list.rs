@@ -1,4 +1,4 @@
-//! `countersign policy list`: a line for every policy.
+//! `countersign policy list`: lists the policies by name.
 
 use crate::client::{Client, Server};
 use crate::output::{BOLD, DIM, Output, RED, json};
@@ -20,10 +20,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Lists the policies by name.
-///
-/// # Errors
-/// When the list cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let archived = args.archived.to_string();
     let query = [("archived", archived.as_str())];

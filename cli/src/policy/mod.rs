@@ -1,4 +1,4 @@
-//! `countersign policy …`
+//! The `countersign policy` subcommands.
 
 mod actions;
 mod apply;
@@ -35,10 +35,6 @@ enum Command {
     Apply(apply::Args),
 }
 
-/// Runs the command that was asked for, and gives the exit status.
-///
-/// # Errors
-/// When its output cannot be written.
 pub fn run(args: Args, streams: &mut Streams) -> io::Result<u8> {
     match args.command {
         Command::Test(args) => test::run(&args, streams),
@@ -50,7 +46,7 @@ pub fn run(args: Args, streams: &mut Streams) -> io::Result<u8> {
     }
 }
 
-/// The text of a file, or of standard input for `-`.
+/// Reads a text file, or stdin for `-`.
 fn read(file: &str) -> io::Result<String> {
     if file != "-" {
         return text(std::fs::read(file)?);
@@ -60,7 +56,7 @@ fn read(file: &str) -> io::Result<String> {
     text(bytes)
 }
 
-/// The text of some bytes: UTF-8, or UTF-16 that says so, as PowerShell writes it.
+/// Decodes UTF-8, or UTF-16 with a byte order mark, which PowerShell writes.
 fn text(bytes: Vec<u8>) -> io::Result<String> {
     let units = |pairs: &[u8], unit: fn([u8; 2]) -> u16| -> Vec<u16> {
         pairs.chunks_exact(2).filter_map(|pair| pair.try_into().ok()).map(unit).collect()
@@ -73,7 +69,6 @@ fn text(bytes: Vec<u8>) -> io::Result<String> {
     text.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, t!(common.not_utf8)))
 }
 
-/// How a file is called.
 fn name(file: &str) -> String {
     if file == "-" { t!(common.standard_input).to_owned() } else { file.to_owned() }
 }

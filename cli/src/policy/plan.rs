@@ -1,4 +1,4 @@
-//! `countersign policy plan FILE…`: what applying policy files would change.
+//! `countersign policy plan FILE…`: shows the changes that applying policy files would make.
 
 mod human;
 
@@ -28,7 +28,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Makes the plan and tells it.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let Some(sources) = Sources::read(&args.files, streams.err)? else { return Ok(exit::UNREADABLE) };
     let got = Client::new(&args.server).and_then(|client| of(&sources, &client));
@@ -46,10 +45,6 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(if args.exit_code && !plan.changes.is_empty() { exit::WOULD_CHANGE } else { exit::DONE })
 }
 
-/// The server's plan for files.
-///
-/// # Errors
-/// The server cannot be reached, or refuses.
 pub fn of(sources: &Sources, client: &Client) -> Result<Plan, Failure> {
     client.insist("/policy-set/plan", None, &sources.together)
 }

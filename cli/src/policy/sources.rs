@@ -1,4 +1,4 @@
-//! Policy files on their way to the server, and its errors on their way back to their lines.
+//! Merges policy files for the server, and maps the server's field errors back to files and lines.
 
 use super::{name, read};
 use crate::client::Failure;
@@ -9,7 +9,7 @@ use governance::policy_file::PolicyFile;
 use governance::{FieldError, yaml};
 use std::io::{self, Write};
 
-/// The policy files of a command line, and what they hold together.
+/// The policy files from the command line, and their merged contents.
 pub struct Sources {
     files: Vec<Source>,
     pub together: PolicyFile,
@@ -18,17 +18,14 @@ pub struct Sources {
 struct Source {
     name: String,
     text: String,
-    /// Where its actions, policies and bindings begin in what they hold together.
+    /// The index of this file's first action in the merged file.
     actions: usize,
     policies: usize,
     bindings: usize,
 }
 
 impl Sources {
-    /// Reads the files, and tells what is doubtful in them and every one that cannot be read; then there is `None`.
-    ///
-    /// # Errors
-    /// When that cannot be told.
+    /// Reads the files and prints their warnings and errors. Returns `None` if any file can't be read or parsed.
     pub fn read(files: &[String], err: &mut dyn Write) -> io::Result<Option<Self>> {
         let mut sources = Self { files: Vec::new(), together: PolicyFile::default() };
         let mut readable = true;
@@ -69,10 +66,8 @@ impl Sources {
         bindings.extend(read.bindings);
     }
 
-    /// The value, or the exit status after telling why there is none: errors of fields each at its line.
-    ///
-    /// # Errors
-    /// When that cannot be told.
+    /// Returns the value, or prints the failure and returns its exit status. Field errors are printed with their file
+    /// and line.
     pub fn value_or_status<T>(&self, got: Result<T, Failure>, streams: &mut Streams) -> io::Result<Result<T, u8>> {
         match got {
             Err(Failure::Refused(problem)) if !problem.errors.is_empty() => {
@@ -98,7 +93,7 @@ impl Sources {
         Ok(())
     }
 
-    /// From which file a field comes, and what it is called there.
+    /// Maps a field path in the merged file to its source file and the path within that file.
     fn origin(&self, field: &str) -> Option<(&Source, String)> {
         let (list, rest) = field.split_once('[')?;
         let (index, rest) = rest.split_once(']')?;
@@ -113,7 +108,7 @@ impl Sources {
     }
 }
 
-/// A word with its colour.
+/// The style and label of a diagnostic.
 type Kind = (Style, &'static str);
 
 const ERROR: Kind = (RED, t!(common.error));

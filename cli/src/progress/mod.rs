@@ -1,4 +1,4 @@
-//! How a request comes on, on standard error: lines that stay, and on a terminal one that moves.
+//! Prints a request's progress to stderr: permanent log lines, plus a live status line on a terminal.
 
 mod words;
 
@@ -7,52 +7,51 @@ pub use words::{Change, blocked, changes, ending, not_covered, overdue, reported
 use crate::output::DIM;
 use std::io::Write;
 
-/// Cuts what is longer than the terminal is wide, so that the line remains one, and clears it.
+/// Terminal escape codes. Wrapping is disabled while the status line is drawn, so that it stays one line and can be
+/// cleared.
 const CLEAR: &str = "\r\x1b[2K";
 const CUT: &str = "\x1b[?7l";
 const WRAP: &str = "\x1b[?7h";
 const WHEEL: [&str; 8] = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧"];
 
-/// Where progress is told. That it cannot be written is no reason to stop: what was begun must be ended
-/// and reported, whoever listens.
+/// Writes progress messages. Ignores write errors, because a started run must finish and report its result even if no
+/// one reads the output.
 pub struct Progress<'a> {
     err: &'a mut dyn Write,
-    /// Whether a line can move.
+    /// Whether the stream supports a live status line.
     live: bool,
     drawn: bool,
     turn: usize,
 }
 
 impl<'a> Progress<'a> {
-    /// Progress on a stream.
     pub fn new(err: &'a mut dyn Write, live: bool) -> Self {
         Self { err, live, drawn: false, turn: 0 }
     }
 
-    /// Whether there is a line that moves.
     pub fn live(&self) -> bool {
         self.live
     }
 
-    /// Tells something in a line that stays.
+    /// Prints a permanent line.
     pub fn say(&mut self, text: &str) {
         self.clear();
         let _ = writeln!(self.err, "{DIM}countersign:{DIM:#} {text}");
     }
 
-    /// Asks something; the answer is typed behind it.
+    /// Prints a question, and leaves the cursor on the same line for the answer.
     pub fn ask(&mut self, text: &str) {
         self.clear();
         let _ = write!(self.err, "{text} ");
         let _ = self.err.flush();
     }
 
-    /// Ends a line that was asked in and not answered.
+    /// Ends the line of an unanswered prompt.
     pub fn end_line(&mut self) {
         let _ = writeln!(self.err);
     }
 
-    /// Draws the line that moves anew; nothing where there is none.
+    /// Redraws the live status line, if the stream supports one.
     pub fn draw(&mut self, text: &str) {
         if !self.live {
             return;
@@ -64,7 +63,6 @@ impl<'a> Progress<'a> {
         self.drawn = true;
     }
 
-    /// Takes the line that moves away.
     pub fn clear(&mut self) {
         if std::mem::take(&mut self.drawn) {
             let _ = write!(self.err, "{CLEAR}");
@@ -72,7 +70,7 @@ impl<'a> Progress<'a> {
         }
     }
 
-    /// What failures are told on.
+    /// Clears the status line and returns the stream, for printing errors.
     pub fn err(&mut self) -> &mut dyn Write {
         self.clear();
         self.err

@@ -1,4 +1,4 @@
-//! Where a request stands, in a few words.
+//! Short descriptions of a request's state, for progress output.
 
 use crate::output::{behind, harmless, listed, span};
 use governance::execution::ExecutionState;
@@ -8,16 +8,16 @@ use governance::wire::requests::{CancellationView, RequestView, ReviewView};
 use governance::{StateName, Timestamp};
 use std::time::Duration;
 
-/// What changed between two looks at a request.
+/// A difference between two polls of a request.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Change {
-    /// Somebody reviewed, or took an approval back; or a newer request asks for the same.
+    /// A line to print about a new review, a withdrawn approval or a superseding request.
     Said(String),
-    /// What is missing is something else than before.
+    /// The missing approvals changed.
     Standing,
 }
 
-/// "approved by Ana · needs 1 approval from SRE (Gate) · 6 d 23 h left".
+/// Summarizes a request's progress: "approved by Ana · needs 1 approval from SRE (Gate) · 6 d 23 h left".
 pub fn standing(request: &RequestView, now: Option<Timestamp>) -> String {
     let mut parts = Vec::new();
     let approved = request.reviews.iter().filter(|review| review.verdict == Verdict::Approve);
@@ -31,14 +31,14 @@ pub fn standing(request: &RequestView, now: Option<Timestamp>) -> String {
     parts.join(" · ")
 }
 
-/// What each policy that is not satisfied still needs.
+/// Describes the approvals that each unsatisfied policy still needs.
 fn missing(request: &RequestView) -> Vec<String> {
     let open = request.policies.iter().filter(|policy| !policy.satisfied);
     open.map(|policy| {
         let name = harmless(&policy.name);
         match policy.infeasible.first() {
             Some(reason) => {
-                // Said already.
+                // The message's prefix already says that no one can approve.
                 let reason = reason.strip_suffix(t!(requests.unsatisfiable_suffix)).unwrap_or(reason);
                 t!(requests.unsatisfiable, reason, policy = name)
             }
@@ -53,7 +53,7 @@ fn left(request: &RequestView, now: Option<Timestamp>) -> Option<String> {
     Some(t!(requests.time_left, duration = span(left)))
 }
 
-/// What is worth a line between two looks.
+/// Returns the changes between two polls that are worth printing.
 pub fn changes(before: &RequestView, after: &RequestView) -> Vec<Change> {
     let new = after.reviews.iter().filter(|review| !before.reviews.contains(review)).map(reviewed);
     let retracted = before.reviews.iter().filter(|review| after.reviews.iter().all(|other| other.by != review.by));
@@ -66,12 +66,12 @@ pub fn changes(before: &RequestView, after: &RequestView) -> Vec<Change> {
     changes
 }
 
-/// That a newer request asks for the same, where one does.
+/// Returns a notice if a newer request supersedes this one.
 pub fn superseded(request: &RequestView) -> Option<String> {
     request.superseded_by.as_ref().map(|newer| t!(requests.superseded, number = newer.number))
 }
 
-/// That the requester's break-glass session doesn't cover the token in use, and what to do, where that is so.
+/// Returns a notice with advice if the requester's break-glass session doesn't cover the token in use.
 pub fn not_covered(request: &RequestView) -> Option<&'static str> {
     request.token_not_covered_by.map(|_| t!(requests.token_not_covered))
 }
@@ -88,19 +88,19 @@ fn cancelled(cancellation: &CancellationView) -> String {
     t!(requests.cancelled_by, name = harmless(&cancellation.by.name), comment = quoted(&cancellation.comment))
 }
 
-/// A comment behind a colon; empty where there is none.
+/// Formats a comment as `: “comment”`, or returns an empty string if there is none.
 fn quoted(comment: &str) -> String {
     let comment = harmless(comment);
     if comment.is_empty() { comment } else { format!(": “{comment}”") }
 }
 
-/// Why an approved request can't run now: "production is frozen: Incident". `None` where it can.
+/// Returns the reason why an approved request can't run now, such as "production is frozen: Incident".
 pub fn blocked(request: &RequestView) -> Option<String> {
     let why: Vec<String> = request.blocked_by.iter().map(|violation| harmless(&violation.message)).collect();
     (!why.is_empty()).then(|| why.join("; "))
 }
 
-/// How a request came to its end, or that it is approved.
+/// Describes the request's state in a sentence, such as "#42 was cancelled".
 pub fn ending(request: &RequestView) -> String {
     let number = request.number;
     let rejected = request.reviews.iter().find(|review| review.verdict == Verdict::Reject);
@@ -120,7 +120,7 @@ pub fn ending(request: &RequestView) -> String {
             None => t!(requests.is_running, number),
         },
         (StateName::Succeeded, _) => t!(requests.succeeded, number, detail = detail(request)),
-        // Whether anything was carried out before is not known where an executor refused it, or was given up on.
+        // If an executor refused the request or its delivery was given up, it's unknown whether anything ran.
         (StateName::Failed, _) => t!(requests.failed, number, detail = detail(request)),
         (StateName::Cancelled, _) => {
             let who = request.cancellation.as_ref().map_or_else(String::new, |who| format!(": {}", cancelled(who)));
@@ -132,7 +132,7 @@ pub fn ending(request: &RequestView) -> String {
     }
 }
 
-/// That the longest wait is over, and what did not come meanwhile.
+/// Describes what the request is still waiting for when `--timeout` is reached.
 pub fn overdue(request: &RequestView, waited: Duration) -> String {
     let (number, waited) = (request.number, humantime::format_duration(waited));
     match request.state {
@@ -144,12 +144,12 @@ pub fn overdue(request: &RequestView, waited: Duration) -> String {
     }
 }
 
-/// What was said of how the execution ended, behind a colon.
+/// Formats the detail that was reported with the execution's result, as a suffix.
 fn detail(request: &RequestView) -> String {
     request.claim.as_ref().map_or_else(String::new, |claim| behind(&claim.detail))
 }
 
-/// How far the executor of a request is with it, with what it said last; `None` where it does not have it.
+/// Describes the executor's progress and its latest message. Returns `None` if there is nothing to report.
 pub fn reported(request: &RequestView) -> Option<String> {
     let (executor, execution) = (request.executor.as_ref()?, request.execution.as_ref()?);
     let of = harmless(&executor.of);

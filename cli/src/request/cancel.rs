@@ -1,4 +1,4 @@
-//! `countersign request cancel REQUEST`
+//! `countersign request cancel REQUEST`: cancels a request and prints its new state.
 
 use super::{Named, find};
 use crate::client::{Client, Failure, Server};
@@ -32,7 +32,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Cancels the request and tells it.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| cancelled(args, &client));
     match value_or_status(got, streams)? {

@@ -1,4 +1,4 @@
-//! Which request is meant: by its number, its id or its address.
+//! Resolves a request from its number, id or URL.
 
 use crate::client::{Client, Failure};
 use governance::ids::RequestId;
@@ -6,7 +6,7 @@ use governance::wire::Page;
 use governance::wire::requests::RequestView;
 use std::str::FromStr;
 
-/// A request as people name it.
+/// A request as the user identifies it on the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Named {
     Id(RequestId),
@@ -25,10 +25,7 @@ impl FromStr for Named {
     }
 }
 
-/// The id of the request that is meant.
-///
-/// # Errors
-/// There is none with this number, or the server does not answer.
+/// Returns the request's id. A number is looked up on the server.
 pub fn find(client: &Client, named: Named) -> Result<RequestId, Failure> {
     let number = match named {
         Named::Id(id) => return Ok(id),
@@ -39,10 +36,7 @@ pub fn find(client: &Client, named: Named) -> Result<RequestId, Failure> {
     found.ok_or_else(|| Failure::Unusable(t!(requests.not_found, number)))
 }
 
-/// A page of requests, for callers that don't read `eligible`, which can name thousands of members.
-///
-/// # Errors
-/// The server refuses, or does not answer.
+/// Fetches a page of requests without the `eligible` field, which can list thousands of members.
 pub fn list_without_approvers(client: &Client, query: &[(&str, &str)]) -> Result<Page<RequestView>, Failure> {
     let mut counting = query.to_vec();
     counting.push(("eligible", "false"));

@@ -1,4 +1,4 @@
-//! A request as text.
+//! Prints a request as text.
 
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, harmless, harmless_lines, listed, set_apart, span};
 use crate::progress::{blocked, ending, not_covered, reported, superseded};
@@ -70,7 +70,7 @@ pub fn print_request(request: &RequestView, now: Option<Timestamp>, out: &mut dy
     writeln!(out, "  {url}")
 }
 
-/// Prints in whose hands a request is or will be, with what was said last and when it is handed over again.
+/// Prints the request's executor, its latest message and the time until the next attempt.
 fn execution(
     request: &RequestView,
     executor: &ExecutorRef,
@@ -90,7 +90,7 @@ fn execution(
     writeln!(out, "  {says}{next}")
 }
 
-/// Prints a request in few lines, for lists: what it is, whether a newer one replaces it, and what each policy still needs.
+/// Prints a short list entry: the heading, the requester, any superseding request and the missing approvals.
 pub fn print_summary(request: &RequestView, out: &mut dyn Write) -> io::Result<()> {
     heading(request, out)?;
     let reason = if request.reason.is_empty() { String::new() } else { format!(": {}", harmless(&request.reason)) };

@@ -1,4 +1,4 @@
-//! `countersign request …`
+//! The `countersign request` subcommands.
 
 mod cancel;
 mod find;
@@ -37,10 +37,6 @@ enum Command {
     Cancel(cancel::Args),
 }
 
-/// Runs the command that was asked for, and gives the exit status.
-///
-/// # Errors
-/// When its output cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match &args.command {
         Command::Open(args) => open::run(args, streams),
@@ -50,7 +46,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     }
 }
 
-/// The exit status of who waited for a request to be approved. What is executed was approved.
+/// Returns the exit status after waiting for approval. Executed requests were approved, so they count as success.
 pub const fn status_of(state: StateName) -> u8 {
     match state {
         StateName::Pending => exit::WAITS,

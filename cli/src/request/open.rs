@@ -1,4 +1,4 @@
-//! `countersign request open`: asks, and does not wait.
+//! `countersign request open`: opens a request without waiting for a decision.
 
 use super::print_request;
 use crate::client::{Client, Failure, Patience, Server};
@@ -25,7 +25,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Opens the request and prints it.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| Ok((open(args, &client, streams)?, client.now())));
     match value_or_status(got, streams)? {
@@ -39,7 +38,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
 fn open(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestView, Failure> {
     let inputs = args.request.inputs(Vec::new())?;
     if let Some(warning) = inputs.payload.warning() {
-        // A warning that can't be written is no reason to stop.
+        // Continue even if the warning can't be written.
         let _ = writeln!(streams.err, "{warning}");
     }
     let (body, key) = (args.request.body(&inputs, client), args.request.key());

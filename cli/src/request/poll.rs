@@ -1,4 +1,4 @@
-//! Looking at a request until it changes.
+//! Long-polls a request for changes.
 
 use crate::client::{Client, Failure};
 use governance::StateName;
@@ -6,21 +6,19 @@ use governance::wire::requests::RequestView;
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// How long the server holds an answer: proxies that cut what is silent for a minute leave it alone.
+/// Short enough for proxies that close connections after a minute of silence.
 const HOLD: Duration = Duration::from_secs(25);
-/// The same while it is executed, or approved and blocked: neither what an executor reports on its way nor the end of a
-/// freeze lets an answer go.
+/// Used while a request is executing or blocked, because executor progress and the end of a freeze don't wake a long
+/// poll.
 const UNHEARD: Duration = Duration::from_secs(5);
-/// The least time between two looks, where something between us and the server does not hold answers.
+/// Prevents a busy loop if a proxy makes long polls return at once.
 const LEAST: Duration = Duration::from_secs(1);
 
-/// The request when it is in another state or has other reviews than the known one, or after a while (`left` at most).
+/// Returns the request once its state or reviews differ from `known`, or when the poll times out (after `max_wait` at
+/// most).
 ///
-/// After a failure the next look is not held, so that it is known at once when the server is back, and
-/// what always cuts held answers is no obstacle.
-///
-/// # Errors
-/// The server stays away for longer than the client has patience, or refuses.
+/// Retries don't long-poll. So a recovered server is noticed at once, and a proxy that always cuts long polls can't
+/// block progress.
 pub fn poll(client: &Client, known: &RequestView, left: Option<Duration>) -> Result<RequestView, Failure> {
     let began = Instant::now();
     let reviews = known.reviews.len().to_string();

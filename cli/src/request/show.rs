@@ -1,4 +1,4 @@
-//! `countersign request show REQUEST`
+//! `countersign request show REQUEST`: prints a request.
 
 use super::{Named, find, print_request};
 use crate::client::{Client, Failure, Server};
@@ -22,7 +22,6 @@ pub struct Args {
     server: Server,
 }
 
-/// Shows the request.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::new(&args.server).and_then(|client| Ok((seen(args, &client)?, client)));
     match value_or_status(got, streams)? {
@@ -36,7 +35,8 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     Ok(exit::DONE)
 }
 
-/// Prints nothing if the server is of an earlier release, or the token can't read payloads.
+/// Prints the command and files that the approval is bound to. Prints nothing if the server is too old or the token
+/// can't read payloads.
 fn print_bound(client: &Client, request: &RequestView, out: &mut dyn io::Write) -> io::Result<()> {
     let bound: BoundInputs = client.get(&format!("/requests/{}/bound", request.id), &[]).unwrap_or_default();
     if !bound.command.is_empty() {

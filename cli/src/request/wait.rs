@@ -1,4 +1,4 @@
-//! `countersign request wait REQUEST`: until it is decided, or executed.
+//! `countersign request wait REQUEST`: waits until a request is decided or executed.
 
 use super::{Named, find, poll, status_of};
 use crate::client::{Client, Failure, Patience, Server};
@@ -33,7 +33,7 @@ pub struct Args {
     server: Server,
 }
 
-/// Waits, and gives the exit status for what the request came to.
+/// Waits, and returns the exit status for the request's last state.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let client = Client::new(&args.server).map(|client| client.patient(&Patience::new(args.patience)));
     let got = client.and_then(|client| wait(args, &client, streams));
@@ -86,7 +86,7 @@ fn wait(args: &Args, client: &Client, streams: &mut Streams) -> Result<RequestVi
     Ok(request)
 }
 
-/// Tells what is reported of the execution, where that is something else than was heard; gives what is heard now.
+/// Prints the execution's progress if it differs from `previous`, and returns the current progress.
 fn hear(request: &RequestView, heard: Option<String>, progress: &mut Progress) -> Option<String> {
     let reported = reported(request);
     if let Some(says) = reported.as_ref().filter(|_| reported != heard) {
@@ -100,7 +100,7 @@ fn goes_on(args: &Args, request: &RequestView) -> bool {
     request.state == StateName::Pending || args.executed && unfinished || can_pass(request)
 }
 
-/// Whether an approved request can't run now, and waiting can help.
+/// Returns whether an approved request is blocked only by violations that can clear with time.
 pub fn can_pass(request: &RequestView) -> bool {
     !request.blocked_by.is_empty() && request.blocked_by.iter().all(Violation::can_pass)
 }

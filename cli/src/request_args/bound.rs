@@ -10,10 +10,8 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use walkdir::WalkDir;
 
-/// Reads a file or folder as it is now. Symbolic links are followed, because a command gets what they point to.
-///
-/// # Errors
-/// It can't be read, or it's a pipe or a device, which couldn't be checked again.
+/// Computes the current digest of a file or folder. Follows symbolic links, because a command reads their targets.
+/// Fails for pipes and devices, which can't be checked again.
 pub fn read(path: &str) -> Result<BoundFile, Failure> {
     let root = Path::new(path);
     if !root.is_dir() {

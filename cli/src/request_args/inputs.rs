@@ -1,5 +1,5 @@
-//! All that an approval covers: the payload, bound files and the bound command line. They are read when the request is opened,
-//! and again before the command runs.
+//! The inputs that an approval covers: the payload, the bound files and the bound command line. They are read when the
+//! request is opened, and again before the command runs.
 
 use super::{Payload, bound};
 use crate::client::Failure;
@@ -10,7 +10,7 @@ pub struct Inputs {
     pub bound: BoundInputs,
 }
 
-/// The inputs as they are now.
+/// The result of reading the inputs again.
 pub struct Recheck {
     /// The digest to claim with.
     pub digest: Digest,
@@ -19,10 +19,7 @@ pub struct Recheck {
 }
 
 impl Inputs {
-    /// Reads everything again. `approved` is the digest that the server gave the request.
-    ///
-    /// # Errors
-    /// A file can no longer be read.
+    /// Reads the inputs again. `approved` is the digest that the server gave the request.
     pub fn recheck(&self, approved: Digest) -> Result<Recheck, Failure> {
         let payload = self.payload.digest_now(approved)?;
         let is_changed = payload != approved && payload != self.payload.digest()?;

@@ -15,7 +15,6 @@ use governance::wire::requests::{NewRequestBody, TargetBody};
 use governance::{Action, Executor};
 use std::ffi::OsStr;
 
-/// The arguments of a request.
 #[derive(clap::Args)]
 #[command(next_help_heading = t!(help.new_request_heading))]
 pub struct RequestArgs {
@@ -55,28 +54,24 @@ pub struct RequestArgs {
 }
 
 impl RequestArgs {
-    /// Who runs it once it is approved.
+    /// Returns whether the caller or Countersign runs the action after approval.
     pub fn executor(&self) -> Executor {
         self.action.executor()
     }
 
-    /// The action's key.
     pub fn action(&self) -> &str {
         self.action.key()
     }
 
     /// Reads the payload and the bound files. `command` is the command line to bind, or empty.
-    ///
-    /// # Errors
-    /// A file that cannot be read, or a payload that is no text or is not what its media type says.
     pub fn inputs(&self, command: Vec<String>) -> Result<Inputs, Failure> {
-        // First the payload: a command that pipes it in may still be writing the bound files.
+        // Read the payload first, because a command that pipes it in can still be writing the bound files.
         let payload = Payload::read(self.payload.as_deref(), self.media_type.as_deref(), self.before.as_deref())?;
         let files = self.bind.iter().map(|path| bound::read(path)).collect::<Result<_, _>>()?;
         Ok(Inputs { payload, bound: BoundInputs { files, command } })
     }
 
-    /// The body that opens it on behalf of this client.
+    /// Builds the body for `POST /requests`.
     pub fn body(&self, inputs: &Inputs, client: &Client) -> NewRequestBody {
         let told = self.triggered_by.as_deref().map(str::trim).filter(|who| !who.is_empty()).map(str::to_owned);
         NewRequestBody {
@@ -94,14 +89,15 @@ impl RequestArgs {
         }
     }
 
-    /// The key under which opening it twice opens it once: the given one, or one of this process alone.
+    /// Returns the `--idempotency-key`, or a new random key.
     pub fn key(&self) -> String {
         let given = self.idempotency_key.as_deref().map(str::trim).filter(|key| !key.is_empty());
         given.map_or_else(random_key, str::to_owned)
     }
 }
 
-/// Reads any key of an action: the server knows which there are. Shells complete the built-in ones.
+/// Accepts any action key, because only the server knows the custom actions. Offers the built-in ones for shell
+/// completion.
 #[derive(Clone)]
 pub struct AnyAction;
 
@@ -122,12 +118,11 @@ impl TypedValueParser for AnyAction {
     }
 }
 
-/// A text also where it is not UTF-8, as old commit messages are.
+/// Accepts text that isn't valid UTF-8, such as old commit messages.
 fn any_text() -> impl TypedValueParser<Value = String> {
     OsStringValueParser::new().map(|text| text.to_string_lossy().into_owned())
 }
 
-/// A key that nobody else has.
 pub fn random_key() -> String {
     format!("countersign-{:032x}", rand::random::<u128>())
 }

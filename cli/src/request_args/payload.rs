@@ -1,6 +1,6 @@
-//! The payload of a request. A file is read again later, to see whether it changed. A pipe can be read only once.
+//! Reads a request's payload. A file is read again later to detect changes. A pipe can be read only once.
 //!
-//! A byte order mark is no part of JSON. In any other text it stays: the digest is of the bytes that COMMAND gets.
+//! A byte order mark is stripped from JSON. Other text keeps it, because the digest covers the bytes that COMMAND gets.
 
 use crate::client::Failure;
 use governance::payload::{Digest, ExactJson, JsonError, digest, same_content};
@@ -9,7 +9,6 @@ use std::io::Read;
 
 const JSON: &str = "application/json";
 
-/// The media types of names, by what they end with.
 const TYPES: [(&str, &str); 12] = [
     ("json", JSON),
     ("yaml", "application/yaml"),
@@ -25,22 +24,19 @@ const TYPES: [(&str, &str); 12] = [
     ("hcl", "text/x-hcl"),
 ];
 
-/// A payload, or that there is none.
+/// The payload from `--payload`. All fields are empty if that option isn't set.
 #[derive(Debug)]
 pub struct Payload {
-    /// As it is sent.
+    /// The payload as it's sent to the server.
     pub body: Option<PayloadBody>,
     file: Option<String>,
     media_type: String,
-    /// What came from a pipe or from standard input.
+    /// The text that was read from a pipe or stdin. `None` for a regular file.
     text: Option<String>,
 }
 
 impl Payload {
-    /// Reads it.
-    ///
-    /// # Errors
-    /// A file that cannot be read, is no text, is not what its media type says, or is too large.
+    /// Reads and validates the payload. Fails if it isn't text, doesn't match its media type, or is too large.
     pub fn read(file: Option<&str>, media_type: Option<&str>, before: Option<&str>) -> Result<Self, Failure> {
         let Some(file) = file else {
             return Ok(Self { body: None, file: None, media_type: String::new(), text: None });
@@ -68,11 +64,8 @@ impl Payload {
         Ok(Self { body: Some(body), file: Some(file.to_owned()), media_type, text })
     }
 
-    /// The digest of the payload as it is now, to claim a request with. Where the payload is what was sent, it is the
-    /// digest that the server gave the request, also if an earlier release of the server rounded large numbers.
-    ///
-    /// # Errors
-    /// The file can no longer be read.
+    /// Returns the payload's current digest, for a claim. An unchanged payload gets the `approved` digest, even if an
+    /// older server rounded large numbers when it computed that digest.
     pub fn digest_now(&self, approved: Digest) -> Result<Digest, Failure> {
         let (Some(sent), Some(file)) = (&self.body, &self.file) else { return Ok(digest(None)) };
         let sent = checked(sent)?;
@@ -86,10 +79,7 @@ impl Payload {
         Ok(same_content(approved, now, Some(&sent)))
     }
 
-    /// The digest of the payload as it was read for the request.
-    ///
-    /// # Errors
-    /// None after [`Payload::read`] succeeded.
+    /// Returns the payload's digest from when it was first read.
     pub fn digest(&self) -> Result<Digest, Failure> {
         Ok(digest(self.body.as_ref().map(checked).transpose()?.as_ref()))
     }
@@ -98,18 +88,19 @@ impl Payload {
         self.file.as_deref()
     }
 
-    /// A warning if it's empty, as a command that failed leaves its output.
+    /// Returns a warning if the payload is empty, which often means that the command that produced it failed.
     pub fn warning(&self) -> Option<String> {
         let text = self.body.as_ref()?.text.as_ref()?;
         text.trim().is_empty().then(|| t!(requests.payload_empty, file = name(self.file().unwrap_or_default())))
     }
 
-    /// The path of a pipe that it drained, which no one can read again. Standard input doesn't count, because it's passed on.
+    /// Returns the path of the pipe that the payload came from, which can't be read again. Stdin doesn't count, because
+    /// its text is passed on to COMMAND.
     pub fn drained_pipe(&self) -> Option<&str> {
         self.file().filter(|file| self.text.is_some() && !is_standard_input(file))
     }
 
-    /// What came from a pipe or from standard input, to pass it on.
+    /// Returns the text from a pipe or stdin, to pass on to COMMAND.
     pub fn piped(&self) -> Option<&str> {
         self.text.as_deref()
     }
@@ -123,7 +114,6 @@ fn checked(body: &PayloadBody) -> Result<governance::Payload, Failure> {
     body.clone().check().map_err(bad)
 }
 
-/// The media type by the end of a name.
 fn guess(file: &str) -> &'static str {
     let end = file.rsplit_once('.').map_or("", |(_, end)| end).to_ascii_lowercase();
     TYPES.iter().find(|(known, _)| *known == end).map_or("text/plain", |(_, media_type)| media_type)

@@ -1,4 +1,4 @@
-//! `countersign review …`
+//! The `countersign review` subcommands.
 
 mod verdict;
 
@@ -22,10 +22,6 @@ enum Command {
     Reject(verdict::Args),
 }
 
-/// Runs the command that was asked for, and gives the exit status.
-///
-/// # Errors
-/// When its output cannot be written.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     match &args.command {
         Command::Approve(args) => verdict::run(Verdict::Approve, args, streams),

@@ -1,4 +1,4 @@
-//! `countersign review approve|reject REQUEST`: in person.
+//! `countersign review approve|reject REQUEST`: submits a review. Requires a login, not an API token.
 
 use crate::client::{Client, Failure, Place};
 use crate::login::confirmed;
@@ -32,7 +32,7 @@ pub struct Args {
     place: Place,
 }
 
-/// Reviews the request and prints it.
+/// Submits the review and prints the request.
 pub fn run(verdict: Verdict, args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let got = Client::in_person(&args.place);
     let got = got.and_then(|client| Ok((reviewed(verdict, args, &client)?, client.now())));

@@ -1,4 +1,4 @@
-//! The third step: claiming the approved request, which happens once.
+//! Step 3 of `run`: claims the approved request. A request can be claimed only once.
 
 use super::Run;
 use super::command::Ended;
@@ -12,14 +12,14 @@ use governance::wire::requests::{ClaimBody, ClaimView};
 use governance::{StateName, Violation};
 use std::time::{Duration, Instant};
 
-/// For how long the answer to a claim is awaited after a signal.
+/// The time to keep waiting for the claim's response after a signal.
 const AFTER_SIGNAL: Duration = Duration::from_secs(5);
 
 impl Run<'_> {
-    /// The claim; `None` where the request waits for approval again.
+    /// Claims the request. Returns `None` if it needs approval again.
     ///
-    /// Asking again is safe: the key has the claim of before, where its answer was lost. It is of this process
-    /// alone, so that no other run is ever given this claim.
+    /// Retrying is safe: if a response was lost, the idempotency key returns the same claim. The key is unique to this
+    /// process, so no other run can get this claim.
     pub(super) fn claim(&mut self) -> Result<Option<ClaimId>, u8> {
         let Some(request) = &self.request else { return Err(exit::UNREACHABLE) };
         let (id, approved) = (request.id, request.payload.digest);
@@ -62,14 +62,14 @@ impl Run<'_> {
         }
     }
 
-    /// Tells why there is no claim. It is worth to wait again where approvals have to be given anew.
+    /// Prints why the claim failed. Returns `Ok` if the request needs new approvals, so the run should wait again.
     fn refused(&mut self, failure: &Failure, changed: &[String]) -> Result<(), u8> {
         if matches!(failure, Failure::Away { .. }) {
             let status = self.failed(failure);
             self.unknown();
             return Err(status);
         }
-        // It came into its hands while we waited, which says all that the refusal does.
+        // An executor took over during the wait. The notice about that replaces the refusal.
         if failure.code() == "executor-in-charge" {
             self.look();
             if self.in_other_hands() {

@@ -1,4 +1,4 @@
-//! COMMAND as a process: whether it is there, and how it ended.
+//! Checks that COMMAND can be started, and describes how it exited.
 
 use crate::exit;
 use rustix::fs::Access;
@@ -9,18 +9,17 @@ use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 
-/// How COMMAND ended.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Ended {
-    /// Our own exit status.
+    /// The exit status for `countersign` itself.
     pub status: u8,
     pub succeeded: bool,
-    /// In words, for the report.
+    /// A description for the result report.
     pub detail: String,
 }
 
 impl Ended {
-    /// From the status that the system gives. The program alone is named: arguments may be secret.
+    /// Names only the program in the detail, because arguments can contain secrets.
     pub fn of(program: &OsStr, status: ExitStatus) -> Self {
         let program = Path::new(program).file_name().unwrap_or(program).display();
         match (status.code(), status.signal()) {
@@ -38,13 +37,11 @@ impl Ended {
         }
     }
 
-    /// Of a command that a signal kept from being started.
     pub fn not_begun(signal: i32) -> Self {
         let detail = t!(run.interrupted_before_start).to_owned();
         Self { status: exit::of_signal(signal), succeeded: false, detail }
     }
 
-    /// Of a command that could not be started.
     pub fn not_started(program: &OsStr, error: &io::Error) -> Self {
         let status = if error.kind() == ErrorKind::NotFound { exit::NOT_FOUND } else { exit::NOT_EXECUTABLE };
         let program = Path::new(program).file_name().unwrap_or(program).display();
@@ -52,10 +49,8 @@ impl Ended {
     }
 }
 
-/// Checks that a program can be started: by its path, or from `PATH`.
-///
-/// # Errors
-/// The exit status and the message, as a shell would give them.
+/// Checks that a program exists and is executable, by its path or in `PATH`. Fails with the exit status and message
+/// that a shell would give.
 pub fn check(program: &OsStr) -> Result<(), (u8, String)> {
     let mut candidates: Vec<PathBuf> = if program.as_encoded_bytes().contains(&b'/') {
         vec![program.into()]
@@ -79,7 +74,7 @@ mod tests {
     #[test]
     fn the_status_is_the_commands_or_128_and_the_signal() {
         let program = OsStr::new("./a/deploy.sh");
-        // As wait(2) gives them: the status in the second byte, a signal in the first.
+        // Raw wait(2) values: the exit code is in the second byte, and the signal in the first.
         let table = [
             (0, 0, true, "deploy.sh ended with status 0"),
             (3 << 8, 3, false, "deploy.sh ended with status 3"),

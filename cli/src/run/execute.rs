@@ -1,4 +1,4 @@
-//! The fourth step: running COMMAND, once.
+//! Step 4 of `run`: runs COMMAND once.
 
 use super::Run;
 use super::command::Ended;
@@ -13,11 +13,11 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
-/// The longest time after which COMMAND's end is noticed, where its signal came together with another.
+/// The interval for checking whether COMMAND has exited, in case its SIGCHLD was merged with another signal.
 const LOOK: Duration = Duration::from_secs(1);
 
 impl Run<'_> {
-    /// Runs COMMAND to its end, and passes signals on to it.
+    /// Runs COMMAND until it exits, and forwards signals to it.
     pub(super) fn execute(&mut self) -> Ended {
         let Some((program, args)) = self.args.command.split_first() else {
             return Ended { status: 0, succeeded: true, detail: String::new() };
@@ -40,7 +40,8 @@ impl Run<'_> {
         }
     }
 
-    /// Checks the files once more, because a claim can take minutes while the server is away.
+    /// Checks the files once more, because a claim can take minutes while the server is unavailable. Returns a message
+    /// if any changed or can't be read.
     fn changed_since_claim(&self) -> Option<String> {
         match self.inputs.recheck(self.request.as_ref()?.payload.digest) {
             Ok(Recheck { changed, .. }) if changed.is_empty() => None,
@@ -49,7 +50,7 @@ impl Run<'_> {
         }
     }
 
-    /// A signal that came after the claim and before there is a COMMAND to take it.
+    /// Returns a signal that arrived after the claim but before COMMAND started.
     fn stopped(&self) -> Option<i32> {
         while let Some(signal) = self.interrupts.signal(Duration::ZERO) {
             if signal.number != SIGCHLD {
@@ -76,14 +77,14 @@ impl Run<'_> {
         let mut child = command.stdin(Stdio::piped()).spawn()?;
         if let Some(mut stdin) = child.stdin.take() {
             let text = text.to_owned();
-            // COMMAND may read none of it, or only its beginning; that is its own affair.
+            // Ignore write errors, because COMMAND doesn't have to read all its input.
             thread::spawn(move || stdin.write_all(text.as_bytes()));
         }
         Ok(child)
     }
 
-    /// Waits for its end. What the terminal sends reaches COMMAND without us: only what a process sent is passed on,
-    /// so that nothing arrives twice.
+    /// Waits for COMMAND to exit. Forwards only signals that a process sent, because the terminal's signals already
+    /// reach COMMAND directly.
     fn attend(&self, mut child: Child) -> io::Result<std::process::ExitStatus> {
         loop {
             if let Some(status) = child.try_wait()? {
@@ -95,7 +96,8 @@ impl Run<'_> {
             }
             let process = i32::try_from(child.id()).ok().and_then(Pid::from_raw);
             if let (Some(process), Some(signal)) = (process, Signal::from_named_raw(signal.number)) {
-                // Not yet waited for, the process is still ours; that it has just ended is seen above.
+                // The child isn't reaped yet, so its pid can't have been reused. If it just exited, the next iteration
+                // notices.
                 let _ = kill_process(process, signal);
             }
         }

@@ -1,7 +1,7 @@
-//! Signals, beside work that blocks.
+//! Handles signals during blocking work.
 //!
-//! Work runs on threads of its own; this one waits for it, for signals, and for the time to draw. What is
-//! no longer waited for ends with the process.
+//! Each task runs on its own thread. The main thread waits for the task, a signal or the next redraw. Abandoned tasks
+//! end with the process.
 
 use signal_hook::consts::{SIGCHLD, SIGHUP, SIGINT, SIGTERM};
 use signal_hook::iterator::{Handle, SignalsInfo, exfiltrator::origin::WithOrigin};
@@ -11,14 +11,12 @@ use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// How often there is something to draw.
 const TICK: Duration = Duration::from_millis(250);
 
-/// A signal that came.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Signal {
     pub number: i32,
-    /// Whether a process sent it. What the terminal sends, it sends to COMMAND as well.
+    /// Whether a process sent the signal, rather than the terminal. The terminal's signals also reach COMMAND.
     pub sent: bool,
 }
 
@@ -27,20 +25,19 @@ enum Event {
     Done(u64),
 }
 
-/// What came first.
+/// The event that ended a wait for a task.
 pub enum Came<T> {
     Done(T),
     Signal(Signal),
     Late,
 }
 
-/// Work that runs.
 pub struct Job<T> {
     number: u64,
     result: Receiver<T>,
 }
 
-/// The signals of this process, and what runs beside.
+/// Receives this process's signals and the completions of its background tasks.
 pub struct Interrupts {
     events: Receiver<Event>,
     sender: Sender<Event>,
@@ -49,10 +46,7 @@ pub struct Interrupts {
 }
 
 impl Interrupts {
-    /// Takes the signals over, from now on. What `nohup` made us ignore remains ignored, by COMMAND as well.
-    ///
-    /// # Errors
-    /// The system refuses.
+    /// Installs the signal handlers. If `nohup` set SIGHUP to be ignored, it stays ignored, for COMMAND too.
     pub fn listen() -> io::Result<Self> {
         let (sender, events) = channel();
         let wanted =
@@ -61,7 +55,7 @@ impl Interrupts {
         let (handle, telling) = (signals.handle(), sender.clone());
         thread::spawn(move || {
             for origin in signals.forever() {
-                // No terminal sends SIGTERM, and not every system tells who did.
+                // Terminals never send SIGTERM, and some systems don't report the sender.
                 let sent = matches!(origin.cause, Cause::Sent(_)) || origin.signal == SIGTERM;
                 if telling.send(Event::Signal(Signal { number: origin.signal, sent })).is_err() {
                     return;
@@ -71,13 +65,13 @@ impl Interrupts {
         Ok(Self { events, sender, jobs: 0, signals: handle })
     }
 
-    /// Starts work.
+    /// Runs `work` on a new thread.
     pub fn start<T: Send + 'static>(&mut self, work: impl FnOnce() -> T + Send + 'static) -> Job<T> {
         self.jobs += 1;
         let (number, done) = (self.jobs, self.sender.clone());
         let (give, result): (SyncSender<T>, _) = sync_channel(1);
         thread::spawn(move || {
-            // Where nobody waits any more, nobody is told.
+            // Skip the completion event if the task was abandoned.
             if give.send(work()).is_ok() {
                 let _ = done.send(Event::Done(number));
             }
@@ -85,7 +79,7 @@ impl Interrupts {
         Job { number, result }
     }
 
-    /// Waits for work, until a time if there is one, and draws meanwhile.
+    /// Waits for the task, a signal or the deadline, and calls `draw` periodically.
     pub fn wait<T>(&self, job: &Job<T>, until: Option<Instant>, mut draw: impl FnMut()) -> Came<T> {
         loop {
             let left = until.map(|until| until.saturating_duration_since(Instant::now()));
@@ -105,13 +99,13 @@ impl Interrupts {
         }
     }
 
-    /// The next signal, a child's end among them, within a time.
+    /// Waits up to `timeout` for the next signal, including SIGCHLD.
     pub fn signal(&self, within: Duration) -> Option<Signal> {
         let until = Instant::now() + within;
         loop {
             match self.events.recv_timeout(until.saturating_duration_since(Instant::now())) {
                 Ok(Event::Signal(signal)) => return Some(signal),
-                // Work that nobody waits for any more.
+                // Skip the completions of abandoned tasks.
                 Ok(Event::Done(_)) => {}
                 Err(_) => return None,
             }
@@ -125,7 +119,7 @@ impl Drop for Interrupts {
     }
 }
 
-/// Whether this process was started with a signal ignored, where the system tells.
+/// Returns whether this process ignores the signal. Always false on systems without `/proc`.
 fn ignored(number: i32) -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

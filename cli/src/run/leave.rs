@@ -1,4 +1,4 @@
-//! What becomes of the request when a signal ends the wait for it.
+//! Cancels the request or leaves it open when a signal interrupts the wait.
 
 use super::interrupts::{Came, Signal};
 use super::{OnInterrupt, Run};
@@ -11,14 +11,14 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 use std::time::{Duration, Instant};
 
-/// Who stops a pipeline kills it soon after.
+/// Short, because CI systems kill a stopped job soon after they signal it.
 const CANCEL_PATIENCE: Duration = Duration::from_secs(8);
 
-/// How soon a signal that comes again is still the same one: `timeout` sends it to the process, and to its group.
+/// A repeated signal within this time counts as the same one, because `timeout` signals both the process and its group.
 const SAME_SIGNAL: Duration = Duration::from_millis(500);
 
 impl Run<'_> {
-    /// Cancels the request or leaves it; goes on waiting where a person says so.
+    /// Cancels the request or leaves it open. Returns `Ok` if the user chooses to keep waiting.
     pub(super) fn interrupted(&mut self, signal: Signal) -> Result<(), u8> {
         let what = match self.args.on_interrupt {
             Some(what) => what,
@@ -35,7 +35,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether to cancel, by who sits at the terminal; `None` for another Ctrl-C, or where nobody can answer.
+    /// Asks the user whether to cancel. Returns `None` after another signal, or if the terminal can't be read.
     fn ask(&mut self) -> Option<bool> {
         self.progress.ask(t!(run.cancel_prompt));
         let job = self.interrupts.start(typed);
@@ -65,7 +65,8 @@ impl Run<'_> {
         };
         match answer {
             Ok(seen) => self.see(seen),
-            // It was decided meanwhile, or an answer to the same was lost.
+            // The cancellation also fails if the request has ended meanwhile, or if an earlier attempt's response was
+            // lost.
             Err(failure) => {
                 self.look();
                 if self.request.as_ref().is_none_or(|request| !request.state.is_final()) {
@@ -90,7 +91,7 @@ impl Run<'_> {
     }
 }
 
-/// A line from the terminal, also where standard input is something else.
+/// Reads a line from the terminal, even if stdin is redirected.
 fn typed() -> io::Result<String> {
     let mut line = String::new();
     BufReader::new(File::open("/dev/tty")?).read_line(&mut line)?;

@@ -1,7 +1,7 @@
-//! `countersign run … -- COMMAND`: runs COMMAND once the request for it is approved.
+//! `countersign run … -- COMMAND`: runs COMMAND once its request is approved.
 //!
-//! A walk in five steps, each in a file of its own: open, wait, claim, execute, report. Each gives what the
-//! next one needs, or the exit status with which it is over.
+//! A run has five steps, each in its own file: open, wait, claim, execute and report. A step returns the input for the
+//! next one, or the exit status that ends the run.
 
 mod claim;
 mod command;
@@ -63,7 +63,7 @@ pub struct Args {
     server: Server,
 }
 
-/// What becomes of a request that nobody waits for any more.
+/// Whether to cancel the request or leave it open when a signal interrupts the wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum OnInterrupt {
     #[value(help = t!(help.run_on_interrupt_cancel))]
@@ -72,21 +72,18 @@ enum OnInterrupt {
     Leave,
 }
 
-/// A run on its way.
+/// The state that the steps of a run share.
 struct Run<'a> {
     args: &'a Args,
     client: Client,
     inputs: Inputs,
     interrupts: Interrupts,
     progress: Progress<'a>,
-    /// The request as it was seen last.
+    /// The latest known state of the request.
     request: Option<RequestView>,
 }
 
-/// Opens, waits, claims, runs and reports, and gives the exit status.
-///
-/// # Errors
-/// Signals cannot be taken over.
+/// Runs all steps and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let ready = ready(args).and_then(|()| Ok((Client::new(&args.server)?, inputs(args)?)));
     let (client, inputs) = match value_or_status(ready, streams)? {
@@ -96,7 +93,7 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     // With --wait-only, a later job runs COMMAND, perhaps on another machine.
     let program = args.command.first().filter(|_| !(args.wait_only && args.bind_command));
     if let Some((status, message)) = program.and_then(|program| command::check(program).err()) {
-        // Before anybody is asked to approve it.
+        // Fail before anyone is asked to approve a command that can't start.
         writeln!(streams.err, "{message}")?;
         return Ok(status);
     }
@@ -110,13 +107,13 @@ pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let request = run.request.take();
     drop(run);
     if let (Output::Json, Some(request)) = (args.output, request) {
-        // COMMAND's status is worth more than a reader that went away.
+        // Keep COMMAND's exit status even if stdout was closed.
         let _ = json(streams.out, &request);
     }
     Ok(status)
 }
 
-/// What can be said no to before anybody is asked.
+/// Rejects actions that Countersign runs itself, before a request is opened.
 fn ready(args: &Args) -> Result<(), Failure> {
     if args.request.executor() == Executor::Countersign {
         return Err(Failure::Unusable(t!(run.runs_by_itself, action = args.request.action())));
@@ -143,10 +140,9 @@ fn inputs(args: &Args) -> Result<Inputs, Failure> {
 }
 
 impl Run<'_> {
-    /// The five steps.
     fn walk(&mut self) -> Result<u8, u8> {
         self.open()?;
-        // With --wait-only, a later run executes it.
+        // With --wait-only, a later run executes the request.
         if (self.args.wait_only || !self.args.command.is_empty()) && self.in_other_hands() {
             return Err(exit::EXECUTOR);
         }
@@ -164,13 +160,13 @@ impl Run<'_> {
         }
     }
 
-    /// Whether a claim would be refused now.
+    /// Returns whether a claim would be refused now.
     fn is_blocked(&self) -> bool {
         let refuses = |violation: &Violation| !(self.args.allow_older && violation.is_newer_released());
         self.request.as_ref().is_some_and(|request| request.blocked_by.iter().any(refuses))
     }
 
-    /// Whether a webhook executor carries the request out, which is told.
+    /// Returns whether a webhook executor runs the request, and prints a notice if so.
     fn in_other_hands(&mut self) -> bool {
         let Some(request) = &self.request else { return false };
         let Some(ExecutorRef { of, host, .. }) = &request.executor else { return false };
@@ -179,15 +175,16 @@ impl Run<'_> {
         true
     }
 
-    /// The client with the patience that was asked for, for one step, and that patience, to watch it and to end it.
+    /// Returns a client that retries for the `--patience` duration, and its retrier for reading the status or
+    /// cancelling.
     fn insistent(&self) -> (Client, Patience) {
         let patience = Patience::new(self.args.patience);
         (self.client.patient(&patience), patience)
     }
 
-    /// Tells a failure, and gives the exit status for it.
+    /// Prints a failure and returns its exit status.
     fn failed(&mut self, failure: &Failure) -> u8 {
-        // That it cannot be told changes nothing.
+        // The exit status is the same even if printing fails.
         failure.tell(self.progress.err()).unwrap_or_else(|_| failure.status())
     }
 }

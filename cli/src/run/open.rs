@@ -1,4 +1,4 @@
-//! The first step: opening the request.
+//! Step 1 of `run`: opens the request.
 
 use super::Run;
 use super::interrupts::Came;
@@ -10,9 +10,9 @@ use governance::StateName;
 use governance::wire::requests::RequestView;
 
 impl Run<'_> {
-    /// Opens the request, or finds the one that was opened under the same key, and tells its address.
+    /// Opens the request, or finds the one with the same idempotency key, and prints its URL.
     ///
-    /// A lost connection is no risk: asked again with its key, the server gives what it opened before.
+    /// A lost connection is safe: a retry with the same key returns the request that was already opened.
     pub(super) fn open(&mut self) -> Result<(), u8> {
         let (client, watch) = self.insistent();
         let (body, key) = (self.args.request.body(&self.inputs, &client), self.args.request.key());

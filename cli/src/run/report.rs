@@ -1,4 +1,4 @@
-//! The last step: reporting how it went.
+//! Step 5 of `run`: reports COMMAND's result to the server.
 
 use super::Run;
 use super::command::Ended;
@@ -10,15 +10,15 @@ use governance::ids::{ClaimId, RequestId};
 use governance::wire::requests::{ClaimState, RequestView, ResultBody, ResultStatus};
 
 impl Run<'_> {
-    /// Reports, with patience. A report that is lost is told loudly, and changes no exit status: what COMMAND did
-    /// is done.
+    /// Reports the result, with retries. If that fails, prints an error but keeps the exit status, because COMMAND has
+    /// already run.
     pub(super) fn report(&mut self, claim_id: ClaimId, ended: &Ended) {
         let Some(id) = self.request.as_ref().map(|request| request.id) else { return };
         let status = if ended.succeeded { ResultStatus::Succeeded } else { ResultStatus::Failed };
         let body = ResultBody { claim_id, status, detail: ended.detail.clone() };
         let ((client, watch), path) = (self.insistent(), format!("/requests/{id}/result"));
         let job = self.interrupts.start(move || {
-            // A second report is refused: then the answer to the first was lost.
+            // The server refuses a duplicate report, which happens if the first response was lost.
             client.insist(&path, None, &body).or_else(|failure| arrived(&client, id, &body, failure))
         });
         let progress = &mut self.progress;
@@ -49,7 +49,7 @@ impl Run<'_> {
     }
 }
 
-/// The request, where the server refused the result because it has it already; otherwise the failure.
+/// Returns the request if the server refused the result because it already has it. Otherwise returns `failure`.
 fn arrived(client: &Client, id: RequestId, sent: &ResultBody, failure: Failure) -> Result<RequestView, Failure> {
     if !matches!(failure, Failure::Refused(_)) {
         return Err(failure);

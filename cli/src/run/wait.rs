@@ -1,4 +1,4 @@
-//! The second step: waiting until the request is decided.
+//! Step 2 of `run`: waits until the request is decided.
 
 use super::Run;
 use super::interrupts::Came;
@@ -11,7 +11,7 @@ use governance::StateName;
 use governance::wire::requests::RequestView;
 use std::time::{Duration, Instant};
 
-/// For how long a look is tried that only tells more: signals wait meanwhile.
+/// Short, because a refresh only adds detail and signals aren't handled while it runs.
 const GLANCE: Duration = Duration::from_secs(5);
 
 impl Run<'_> {
@@ -53,7 +53,7 @@ impl Run<'_> {
         Err(exit::UNREACHABLE)
     }
 
-    /// Takes note of the request as it is now, and tells what changed.
+    /// Stores the latest state of the request and prints the changes.
     pub(super) fn see(&mut self, seen: RequestView) {
         let before = self.request.replace(seen.clone());
         for change in before.map(|before| changes(&before, &seen)).unwrap_or_default() {
@@ -65,7 +65,7 @@ impl Run<'_> {
         }
     }
 
-    /// Looks at the request once more, for what it came to.
+    /// Fetches the request again. Ignores failures.
     pub(super) fn look(&mut self) {
         if let Some(id) = self.request.as_ref().map(|request| request.id)
             && let Ok(seen) = self.client.patient(&Patience::new(GLANCE)).get(&format!("/requests/{id}"), &[])
@@ -79,7 +79,7 @@ impl Run<'_> {
         self.progress.say(&t!(run.waiting, status = stands));
     }
 
-    /// Tells what the request came to, and goes on where it is approved.
+    /// Prints the decision. Returns `Ok` if the request is approved, and the exit status otherwise.
     fn decided(&mut self, request: &RequestView) -> Result<(), u8> {
         let says = ending(request);
         if request.state == StateName::Approved {
@@ -89,7 +89,7 @@ impl Run<'_> {
         }
         self.progress.say(&format!("{RED}{says}{RED:#}"));
         match status_of(request.state) {
-            // Somebody else executes it, or did: COMMAND is not run a second time.
+            // Someone else has already claimed the request, so COMMAND must not run again.
             exit::DONE => {
                 self.progress.say(t!(run.runs_only_once));
                 Err(exit::REFUSED)

@@ -1,4 +1,4 @@
-//! Requests and break-glass sessions in the few words that messages to people have of them: email and chat.
+//! Summaries of requests and break-glass sessions, for emails and chat messages.
 
 mod payload;
 mod session;
@@ -17,48 +17,49 @@ use governance::request::{Request, StateName, Verdict};
 use governance::time::length_in_words;
 use governance::zone::Tz;
 
-/// A request as a message tells of it, at an instant.
+/// A summary of a request at one point in time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Brief {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
-    /// The action's name, as people read it.
+    /// The action's display name.
     pub action_name: String,
-    /// What the action does, to precede the name of the target.
+    /// The verb phrase that precedes the target's name in a headline.
     pub verb: String,
-    /// How risky the action is.
     pub risk: Risk,
-    /// The target in words; of a session that is asked for, where it is to hold.
+    /// The target's name, or the scope for a break-glass request.
     pub target: String,
-    /// What its payload asks for, as far as that is known and can be said in a few words.
+    /// A summary of the payload, if one is available.
     pub payload: Option<PayloadBrief>,
-    /// Who asks, by name.
+    /// The requester's name.
     pub requester: String,
-    /// The name of the API token through which it was opened, with its owner if that isn't the requester: "ci of deploy-bot".
+    /// The name of the API token that opened the request, with its owner if that isn't the requester: "ci of
+    /// deploy-bot".
     pub token: Option<String>,
-    /// As it was written: no Markdown.
+    /// The reason as plain text, not Markdown.
     pub reason: String,
     pub state: StateName,
-    /// Whether break-glass let it through.
+    /// Whether break-glass bypassed the approvals.
     pub bypassed: bool,
-    /// What its enforced policies still need while it is pending.
+    /// The approvals that enforced policies still need. Empty unless the request is pending.
     pub missing: Vec<Need>,
-    /// Those who approved it, by name, in the order in which they did.
+    /// The approvers' names, in the order of their approvals.
     pub approved_by: Vec<String>,
-    /// Why it was rejected, in the reviewer's words, without the marks of Markdown; empty where they gave none.
+    /// The rejecting reviewer's comment, with Markdown stripped. Empty if there is none.
     pub rejection: String,
-    /// When it ends by itself, if it does.
+    /// The request's deadline, if it has one.
     pub ends_at: Option<Timestamp>,
-    /// The address of its page.
+    /// The URL of the request's page.
     pub url: String,
 }
 
 impl Brief {
-    /// A request as it is at `now`. `payload` is what it carries; it can be left out, but for those of which
-    /// [`PayloadBrief::needed_for`]. `token` is the name of the one through which it was opened. `base_url` has no slash at
-    /// its end. Compares the payload with the current version, and looks for whether a change of policies weakens any, which
-    /// may take a while.
+    /// Summarizes a request as of `now`. `payload` is optional unless [`PayloadBrief::is_required_for`] the action.
+    /// `token` is the name of the API token that opened the request. `base_url` has no trailing slash.
+    ///
+    /// Can be slow, because it compares the payload with the current version and checks whether policy changes weaken a
+    /// policy.
     pub fn of(
         request: &Request,
         payload: Option<&Payload>,
@@ -106,17 +107,16 @@ impl Brief {
         }
     }
 
-    /// What it asks for, the same for as long as it is there: "Deploy api / production".
+    /// Returns the action and target, which stay the same for the request's lifetime: "Deploy api / production".
     pub fn headline(&self) -> String {
         format!("{} {}", self.verb, self.target)
     }
 
-    /// Whether it asks for a break-glass session.
     pub fn asks_for_session(&self) -> bool {
         matches!(self.payload, Some(PayloadBrief::Session(_)))
     }
 
-    /// Who asks: "El", "El, through the API token ci".
+    /// Names the requester and any token: "El", "El, through the API token ci".
     pub fn who(&self) -> String {
         match &self.token {
             Some(token) => t!(brief.requester_with_token, requester = self.requester, token),
@@ -124,7 +124,7 @@ impl Brief {
         }
     }
 
-    /// What became of it, to follow its number: "is approved", "has failed".
+    /// Returns the state as a phrase that follows the request's number: "is approved", "has failed".
     pub const fn fate(&self) -> &'static str {
         match self.state {
             StateName::Approved if self.bypassed => t!(brief.bypassed),
@@ -132,14 +132,14 @@ impl Brief {
         }
     }
 
-    /// How long it has until it ends by itself: "3 hours 20 minutes, until 7 January 2026, 15:20 UTC".
+    /// Formats the time until the deadline: "3 hours 20 minutes, until 7 January 2026, 15:20 UTC".
     pub fn time_left(&self, now: Timestamp, zone: Tz) -> Option<String> {
         let ends = self.ends_at.filter(|ends| *ends > now)?;
         Some(t!(brief.time_left, duration = length_in_words(ends - now), when = instant_in_words(ends, zone)))
     }
 }
 
-/// An instant as people of a time zone read it: "7 January 2026, 15:20 CET".
+/// Formats a timestamp in a time zone: "7 January 2026, 15:20 CET".
 pub fn instant_in_words(at: Timestamp, zone: Tz) -> String {
     at.with_timezone(&zone).format("%-d %B %Y, %H:%M %Z").to_string()
 }

@@ -1,4 +1,4 @@
-//! What a request asks for in its payload, in words.
+//! Summarizes a request's payload.
 
 use chrono::TimeDelta;
 use governance::Timestamp;
@@ -12,44 +12,44 @@ use governance::request::Request;
 use governance::time::length_in_words;
 use governance::wire::break_glass::SessionPayload;
 
-/// How many looks comparing the changes of one request may take: it is told to many, while others wait.
+/// The search budget for comparing one request's policy changes. Small, because many messages are composed while others
+/// wait.
 const GLANCE: usize = 40_000;
 
-/// How many changes are told of what others run.
+/// The number of differences to list for a payload that Countersign doesn't run itself.
 const TELLING: usize = 5;
 
-/// What a payload asks for.
+/// A summary of a payload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PayloadBrief {
-    /// A break-glass session.
     Session(RequestedSession),
-    /// Changes of policies and bindings, a line each: what changes, and whether that is weaker.
+    /// Changes to policies and bindings, one per line, with whether each weakens approvals.
     Changes(Vec<String>),
-    /// What is different from the current version, a line each, the most telling first: "image 1.5.0 → 1.5.1".
+    /// Differences from the current version, one per line, most significant first: "image 1.5.0 → 1.5.1".
     Difference(Vec<String>),
 }
 
-/// A break-glass session that someone requests, in words.
+/// A requested break-glass session, formatted for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestedSession {
-    /// The actions that it is to cover: "release.deploy, release.rollback".
+    /// The covered actions: "release.deploy, release.rollback".
     pub actions: String,
-    /// Where, each place with its kind: "environment api / production, cluster eu-1".
+    /// The covered targets, each with its kind: "environment api / production, cluster eu-1".
     pub scope: String,
-    /// For how long: "30 minutes".
+    /// The formatted duration: "30 minutes".
     pub length: String,
-    /// The API tokens that it is to cover too, by name.
+    /// The names of the API tokens that the session also covers.
     pub tokens: Vec<String>,
 }
 
 impl PayloadBrief {
-    /// Whether a brief of a request for this action needs the payload, whatever its size: Countersign runs it itself, and the
-    /// action and the target do not say it all.
+    /// Returns whether a summary needs the payload regardless of its size. Countersign runs these actions itself, and
+    /// the action and target alone don't describe them.
     pub const fn needed_for(action: Action) -> bool {
         matches!(action, Action::BreakGlassInitiate | Action::EnvironmentPolicyUpdate)
     }
 
-    /// What a request with this payload asks for at `now`.
+    /// Summarizes the payload as of `now`. Returns `None` if there is nothing to list.
     pub(super) fn of(request: &Request, payload: &Payload, facts: &Facts, now: Timestamp) -> Option<Self> {
         if let Some(session) = SessionPayload::read(request.action, payload) {
             return Some(Self::Session(RequestedSession::of(session)));
@@ -76,7 +76,8 @@ impl RequestedSession {
         }
     }
 
-    /// All of it: "release.deploy at environment api / production for 30 minutes, also through the API token ci".
+    /// Describes the session: "release.deploy at environment api / production for 30 minutes, also through the API
+    /// token ci".
     pub fn in_words(&self) -> String {
         let Self { actions, scope, length, tokens } = self;
         let tokens = match tokens.as_slice() {

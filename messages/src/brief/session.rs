@@ -1,4 +1,4 @@
-//! A break-glass session in a few words.
+//! Summarizes a break-glass session for emails and chat messages.
 
 use super::instant_in_words;
 use governance::Timestamp;
@@ -10,20 +10,18 @@ use governance::time::day_in_words;
 use governance::wire::events::EventView;
 use governance::zone::Tz;
 
-/// A break-glass session as a message tells of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionBrief {
-    /// Whose it is, by name.
+    /// The holder's name.
     pub holder: String,
-    /// Where it holds, each place with its kind: "environment api / production, cluster eu-1".
+    /// The covered targets, each with its kind: "environment api / production, cluster eu-1".
     pub scope: String,
     pub started_at: Timestamp,
-    /// When it ended, or ends by itself.
+    /// The actual or scheduled end of the session.
     pub until: Timestamp,
 }
 
 impl SessionBrief {
-    /// A session as it is written down.
     pub fn of(session: &Session, roster: &Roster, directory: &Directory) -> Self {
         let places = session.grant.scope.iter().map(|place| place.in_words(directory));
         Self {
@@ -34,8 +32,8 @@ impl SessionBrief {
         }
     }
 
-    /// What happened to it and which one it is, on one line: "Countersign marked the review of this session as
-    /// overdue (Ana at cluster eu-1, 7 January 2026)". That it started says so itself.
+    /// Describes the event and identifies the session on one line: "Countersign marked the review of this session as
+    /// overdue (Ana at cluster eu-1, 7 January 2026)". A start event's own headline already identifies the session.
     pub fn headline(&self, event: &EventView, zone: Tz) -> String {
         if event.kind == Some(EventKind::BreakGlassStarted) {
             return event.headline();
@@ -44,7 +42,7 @@ impl SessionBrief {
         t!(brief.session_headline, event = event.headline(), holder = self.holder, scope = self.scope, day)
     }
 
-    /// What happened to it and whose it is, in a few words: "Break-glass review overdue: Ana".
+    /// Returns an email subject with the event and the holder: "Break-glass review overdue: Ana".
     pub fn subject(&self, event: &EventView) -> String {
         let happened = event.kind.map_or(t!(brief.unreadable_event), EventKind::title);
         if happened.starts_with(t!(brief.break_glass_prefix)) {
@@ -54,7 +52,7 @@ impl SessionBrief {
         }
     }
 
-    /// All of it, each with its label.
+    /// Returns the session's fields as label and value pairs.
     pub fn facts(&self, zone: Tz) -> [(&'static str, String); 4] {
         [
             (t!(brief.started_by), self.holder.clone()),

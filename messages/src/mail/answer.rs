@@ -1,22 +1,22 @@
-//! What a mail server's refusal of a mail means.
+//! Classifies an SMTP rejection as permanent or retryable.
 
 use super::Outcome;
 
-/// Words by which a mail server refuses the one that brings the mail, whatever the mail: its greeting, its address, or
-/// that it did not sign in.
+/// Phrases that show that the mail server rejects the SMTP client, not the email: its greeting, its address or its
+/// missing authentication.
 const ABOUT_THE_SENDER: [&str; 8] =
     ["helo", "client host", "client address", "relay access", "relaying", "to relay", "authenticat", "reverse dns"];
 
 impl Outcome {
-    /// What it means that a mail server refused a mail with this status: 55x is its last word on this mail's sender,
-    /// recipient or content (RFC 5321 §4.2.1). Many servers tell only then, after the recipient, that they refuse the
-    /// connection or its greeting, which an administrator may put right meanwhile. `text` is what the server said, `error`
-    /// the same for people.
+    /// Classifies an SMTP rejection. A 55x status is permanent if it concerns the email's sender, recipient or content
+    /// (RFC 5321 §4.2.1). Many servers also reject the connection or greeting with 55x after the recipient. That is
+    /// retryable, because an administrator can fix it. `text` is the server's reply, and `error` is the message for
+    /// users.
     pub fn of_refusal(status: u16, text: &str, error: String) -> Self {
         let about_mail = match enhanced(text) {
-            // RFC 3463: addresses, mailboxes, routes, content; and a mail that is too large.
+            // RFC 3463: address, mailbox, routing and content errors, and a message that is too large.
             Some((1 | 2 | 4 | 6, _) | (3, 4)) => true,
-            // The mail system, and the protocol.
+            // Mail system and protocol errors.
             Some((3 | 5, _)) => false,
             _ => {
                 let text = text.to_lowercase();
@@ -27,7 +27,7 @@ impl Outcome {
     }
 }
 
-/// Subject and detail of a permanent error's enhanced status code: 1 and 1 of `5.1.1`.
+/// Parses the subject and detail of a permanent enhanced status code: `(1, 1)` for `5.1.1`.
 fn enhanced(text: &str) -> Option<(u16, u16)> {
     text.split_whitespace().find_map(|word| {
         let word = word.trim_matches(|c: char| !c.is_ascii_digit());

@@ -1,29 +1,28 @@
-//! What came of an attempt, and what follows from it. The time and the random number are passed in.
+//! The outcome of an attempt to send an email, and the retry schedule. The caller supplies the time and a random
+//! number.
 
 use crate::back_off::back_off;
 use chrono::TimeDelta;
 use governance::Timestamp;
 
-/// How often a mail is tried before it is given up: for about a day.
+/// With backoff, the attempts span about a day.
 pub const MOST_ATTEMPTS: u32 = 29;
 
 const FIRST_WAIT: TimeDelta = TimeDelta::seconds(30);
 const LONGEST_WAIT: TimeDelta = TimeDelta::hours(1);
 
-/// What came of an attempt.
+/// The outcome of one attempt to send an email.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The mail server has it.
+    /// The mail server accepted the email.
     Sent,
-    /// The mail server will never take it, such as for an address that it does not know; with the reason, as a
-    /// sentence without a full stop.
+    /// A permanent rejection, such as for an unknown address. Holds the reason, as a sentence without a full stop.
     Refused(String),
-    /// It did not work this time; with the reason.
+    /// A temporary failure, with the reason.
     Failed(String),
 }
 
 impl Outcome {
-    /// Why it was not sent, if it was not.
     pub fn error(&self) -> Option<&str> {
         match self {
             Self::Sent => None,
@@ -31,8 +30,7 @@ impl Outcome {
         }
     }
 
-    /// What follows, where `attempts` is how often the mail was tried, this time included, and `random` any number,
-    /// evenly distributed.
+    /// Decides whether and when to retry. `attempts` includes this attempt. `random` must be uniformly distributed.
     pub fn next(&self, attempts: u32, now: Timestamp, random: u64) -> Next {
         match self {
             Self::Sent => Next::Done,
@@ -43,14 +41,13 @@ impl Outcome {
     }
 }
 
-/// What follows from an attempt.
+/// The step that follows an attempt to send an email.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// It is sent.
     Done,
-    /// It is tried again, not before this instant.
+    /// Retry at this time or later.
     Again(Timestamp),
-    /// It is given up. By hand it can be sent again.
+    /// Stop retrying. The email can still be resent manually.
     GiveUp,
 }
 

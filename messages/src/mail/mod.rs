@@ -1,21 +1,20 @@
-//! What is told by email: which of it, when, and in which words. The outbox is the service's, the connections are
-//! the server's; what they must do is decided here.
+//! Decides which emails are sent, when, and with what text. The service owns the outbox, and the server makes the
+//! connections.
 //!
-//! | file | what it decides |
+//! | item | purpose |
 //! |---|---|
-//! | [`Occasion`] | what a mail is for |
-//! | [`plan()`] | which of a member's mails go out now, alone or as one digest, and which wait or are dropped |
-//! | [`Letter`] | subject, text and HTML |
-//! | [`Outcome`], [`Next`] | what a refusal means, and what follows from an attempt |
+//! | [`MailPurpose`] | the reason for an email |
+//! | [`plan_mails()`] | sorts a member's due emails into single emails, a digest, deferred and dropped |
+//! | [`RenderedEmail`] | the subject, text and HTML |
+//! | [`SmtpOutcome`], [`NextMailStep`] | the result of an attempt, and whether to retry |
 //!
 //! # Rules
 //!
-//! - A mail leads to a page and decides nothing: no link in it approves. Only letters about an account have a secret link.
-//! - A mail waits until nothing came for its reader for [`SETTLES`], and at most [`SETTLES_MOST`]. What was read or
-//!   became handled meanwhile is not sent.
-//! - When more than [`SINGLE_MOST`] of a member's are due at once, they become one.
-//! - An alert is always mailed, at once and alone: it cannot be switched off, knows no quiet hours, and is part
-//!   of no digest.
+//! - An email only links to a page. No link in it approves anything. Only account emails contain a secret link.
+//! - An email waits until its recipient has had no new one for [`DEBOUNCE_DELAY`], up to [`MAX_DEBOUNCE_DELAY`]. It
+//!   isn't sent if its notification was read or handled meanwhile.
+//! - If more than [`MAX_SINGLE_MAILS`] of a member's emails are due at once, they become one digest.
+//! - An alert is always sent at once and on its own. It can't be turned off, and it ignores quiet hours.
 
 mod answer;
 mod attempts;

@@ -1,23 +1,20 @@
-//! What a mail is for.
+//! The reasons for which a member gets an email.
 
 use governance::event::NotificationKind;
 use std::str::FromStr;
 
-/// What a mail is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Occasion {
-    /// A notification of this kind.
     News(NotificationKind),
-    /// A request of which it was mailed that it waits has been decided, or ended, without the reader.
+    /// A follow-up to an approval email: the request was decided or ended without the recipient.
     Handled,
-    /// An alert.
     Alert,
-    /// Somebody wants to see whether mail arrives.
+    /// A test that checks whether email arrives.
     Test,
 }
 
 impl Occasion {
-    /// The stable key: for the outbox.
+    /// Returns the stable key that the outbox stores.
     pub const fn key(self) -> &'static str {
         match self {
             Self::News(kind) => kind.key(),
@@ -27,12 +24,12 @@ impl Occasion {
         }
     }
 
-    /// Whether it goes out alone and at once, whatever the hour.
+    /// Returns whether the email is sent at once and on its own, even during quiet hours.
     pub const fn is_urgent(self) -> bool {
         matches!(self, Self::Alert | Self::Test)
     }
 
-    /// The kind of notifications by whose preference it goes.
+    /// Returns the notification kind whose preference controls this email.
     pub const fn kind(self) -> Option<NotificationKind> {
         match self {
             Self::News(kind) => Some(kind),

@@ -1,55 +1,52 @@
-//! Which of a member's mails go out now.
+//! Decides which of a member's due emails to send now, defer or drop.
 
 use super::Occasion;
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::event::QuietHours;
 
-/// How long a mail waits before it goes out, after the newest of its reader's: what is read or handled at once needs
-/// none, and what comes together goes out together.
+/// The wait after a recipient's newest email is queued. It skips notifications that are read or handled right away, and
+/// batches emails that arrive together.
 pub const SETTLES: TimeDelta = TimeDelta::seconds(20);
 
-/// How long a mail waits at most, where more and more come.
+/// The limit on the wait if new emails keep arriving.
 pub const SETTLES_MOST: TimeDelta = TimeDelta::minutes(2);
 
-/// How many go out one by one. More become a digest.
+/// If more emails than this are due, they become one digest.
 pub const SINGLE_MOST: usize = 5;
 
-/// A mail that is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Due<T> {
     pub mail: T,
     pub occasion: Occasion,
-    /// When it was put on its way.
     pub since: Timestamp,
-    /// Whether what it tells was read, became handled, or is not wanted any more.
+    /// Whether the notification was read or handled, or the recipient has turned its kind off.
     pub stale: bool,
 }
 
-/// What becomes of them.
+/// A member's due emails, sorted into send, defer and drop.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan<T> {
-    /// Each goes out as one letter; more than one in it are a digest.
+    /// Each batch is sent as one email. A batch with several entries is a digest.
     pub letters: Vec<Vec<T>>,
-    /// They wait until the quiet hours are over, or for more that comes together with them.
+    /// Emails that wait for the end of the quiet hours or of the debounce delay.
     pub later: Vec<T>,
-    /// Until then.
     pub until: Option<Timestamp>,
-    /// They are never sent.
+    /// Emails that will never be sent.
     pub dropped: Vec<T>,
 }
 
-/// Who a member's mails are planned for, as they are now.
+/// The current state of the member whose emails are planned.
 #[derive(Clone, Copy, Debug)]
 pub struct Reader<'a> {
-    /// Nothing goes to who is not active any more.
+    /// Deactivated members get no email.
     pub active: bool,
     pub quiet: Option<&'a QuietHours>,
-    /// When the newest of their mails was put on its way that no attempt was made at, due or not, but for urgent ones.
+    /// The queue time of the member's newest non-urgent email that hasn't been attempted yet, due or not.
     pub newest: Option<Timestamp>,
 }
 
-/// What becomes of one member's mails that are due at `now`.
+/// Plans one member's emails that are due at `now`.
 pub fn plan<T>(due: Vec<Due<T>>, reader: Reader<'_>, now: Timestamp) -> Plan<T> {
     let Reader { active, quiet, newest } = reader;
     let news = due.iter().filter(|due| !due.stale && !due.occasion.is_urgent());
@@ -73,7 +70,7 @@ pub fn plan<T>(due: Vec<Due<T>>, reader: Reader<'_>, now: Timestamp) -> Plan<T> 
     plan
 }
 
-/// When mails go out of which the oldest and the newest were put on their way then.
+/// Returns the send time, given the queue times of the oldest and the newest email.
 fn settled(oldest: Timestamp, newest: Timestamp) -> Timestamp {
     (newest + SETTLES).min(oldest + SETTLES_MOST)
 }
@@ -107,7 +104,7 @@ mod tests {
 
     #[test]
     fn what_comes_together_goes_out_together_and_nothing_waits_for_long() {
-        // In seconds before now: the oldest that is due, the newest on its way; in how many seconds they go out.
+        // In seconds: the age of the oldest due email, the age of the newest queued email, and the expected wait.
         for (oldest, newest, wait) in [
             (20, 20, None),
             (20, 19, Some(1)),

@@ -1,21 +1,19 @@
-//! Which addresses webhooks may call: those of the public internet, and what the configuration allows besides.
+//! Limits webhooks to public IP addresses, plus the networks that the configuration allows.
 //!
-//! A webhook makes the server call an address of somebody's choice. Without a rule it would reach what
-//! only the server's own network can: databases, routers, a cloud's metadata. The rule is what IANA's
-//! registries of special-purpose addresses (RFC 6890) do not call globally reachable, and whatever carries such an
-//! address inside of it.
+//! A webhook makes the server call an address that a user chose. Without this check, it could reach internal services
+//! such as databases, routers or cloud metadata (SSRF). An address is blocked if IANA's special-purpose registries (RFC
+//! 6890) don't list it as globally reachable, or if it embeds such an address.
 
 use ipnet::{IpNet, Ipv4Net, Ipv6Net};
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::str::FromStr;
 
-/// Addresses that the configuration allows: `10.0.0.0/8`, `fd00::/8`, or one address.
+/// A network that the configuration allows: `10.0.0.0/8`, `fd00::/8`, or a single address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Network(IpNet);
 
 impl Network {
-    /// Whether an address belongs to it.
     pub fn contains(&self, address: IpAddr) -> bool {
         self.0.contains(&address)
     }
@@ -27,12 +25,11 @@ impl fmt::Display for Network {
     }
 }
 
-/// The text is no network.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadNetwork {
     #[error("{}", t!(webhooks.network_unreadable, value = .0))]
     Unreadable(String),
-    /// It is refused because it could mean the one address as well as the network.
+    /// The address has host bits set, so it could mean either one address or the whole network.
     #[error("{}", t!(webhooks.network_has_host_bits, value = .0, bits = .1.0.prefix_len(), network = .1))]
     HostBits(String, Network),
 }
@@ -52,20 +49,17 @@ impl FromStr for Network {
     }
 }
 
-/// An address that may not be called.
+/// An address that webhooks aren't allowed to call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(webhooks.address_blocked, address, reason = because))]
 pub struct Forbidden {
     pub address: IpAddr,
-    /// What kind of address it is.
+    /// The reason for the block, which names the kind of address, such as loopback.
     pub because: &'static str,
 }
 
-/// Whether an address may be called, which has to be asked of what a name was resolved to. An address that
-/// carries another one inside of it needs that both may be called.
-///
-/// # Errors
-/// With the kind of address, where it may not.
+/// Checks that an address is allowed. Call this for each address that a host name resolves to. If an IPv6 address
+/// embeds IPv4 addresses, those must be allowed too.
 pub fn may_call(address: IpAddr, allow: &[Network]) -> Result<(), Forbidden> {
     if allow.iter().any(|network| network.contains(address)) {
         return Ok(());
@@ -87,8 +81,8 @@ const fn v4(a: u8, b: u8, c: u8, d: u8, prefix: u8) -> Ipv4Net {
     Ipv4Net::new_assert(Ipv4Addr::new(a, b, c, d), prefix)
 }
 
-/// IANA IPv4 Special-Purpose Address Registry, and what no registry knows: Azure's platform address, which
-/// answers in Azure's networks only. The first that fits counts.
+/// The IANA IPv4 Special-Purpose Address Registry, plus Azure's platform address, which is only reachable inside Azure.
+/// The first match wins.
 const SPECIAL_V4: [(Ipv4Net, &str); 18] = [
     (v4(0, 0, 0, 0, 32), t!(webhooks.unspecified)),
     (v4(0, 0, 0, 0, 8), t!(webhooks.this_network)),
@@ -126,12 +120,12 @@ const fn v6(a: u16, b: u16, c: u16, d: u16, prefix: u8) -> Ipv6Net {
     Ipv6Net::new_assert(Ipv6Addr::new(a, b, c, d, 0, 0, 0, 0), prefix)
 }
 
-/// IANA IPv6 Special-Purpose Address Registry. What is global unicast and not here may be called. The first that
-/// fits counts.
+/// The IANA IPv6 Special-Purpose Address Registry. All other global unicast addresses are allowed. The first match
+/// wins.
 const SPECIAL_V6: [(Ipv6Net, &str); 14] = [
     (Ipv6Net::new_assert(Ipv6Addr::UNSPECIFIED, 128), t!(webhooks.unspecified)),
     (Ipv6Net::new_assert(Ipv6Addr::LOCALHOST, 128), LOOPBACK),
-    // Where in it the IPv4 address stands is a network's own choice (RFC 8215).
+    // Each network chooses the position of the embedded IPv4 address (RFC 8215), so the whole range is blocked.
     (v6(0x64, 0xff9b, 1, 0, 48), t!(webhooks.translated)),
     (v6(0x100, 0, 0, 0, 64), t!(webhooks.discard)),
     (v6(0x2001, 2, 0, 0, 48), BENCHMARKS),
@@ -146,7 +140,7 @@ const SPECIAL_V6: [(Ipv6Net, &str); 14] = [
     (v6(0xff00, 0, 0, 0, 8), MULTICAST),
 ];
 
-/// RFC 4291 §2.4, as IANA hands them out.
+/// The range that IANA allocates for global unicast (RFC 4291 §2.4).
 const GLOBAL_UNICAST: Ipv6Net = v6(0x2000, 0, 0, 0, 3);
 
 fn special_v6(address: Ipv6Addr) -> Option<&'static str> {
@@ -154,11 +148,11 @@ fn special_v6(address: Ipv6Addr) -> Option<&'static str> {
     special.or_else(|| (!GLOBAL_UNICAST.contains(&address)).then_some(RESERVED))
 }
 
-/// The IPv4 addresses to which a packet for this address is sent on.
+/// Returns the embedded IPv4 addresses that packets for this address are forwarded to.
 fn carried(address: Ipv6Addr) -> Vec<Ipv4Addr> {
     let v4 = |high: u16, low: u16| Ipv4Addr::from((u32::from(high) << 16) | u32::from(low));
     match address.segments() {
-        // `::` and `::1` are addresses of their own.
+        // `::` and `::1` aren't IPv4-compatible addresses.
         [0, 0, 0, 0, 0, 0, 0, 0 | 1] => Vec::new(),
         // IPv4-mapped, IPv4-compatible, and translated (RFC 4291 §2.5.5, RFC 2765, RFC 6052).
         [0, 0, 0, 0, 0, 0xffff | 0, high, low]
@@ -166,7 +160,7 @@ fn carried(address: Ipv6Addr) -> Vec<Ipv4Addr> {
         | [0x64, 0xff9b, 0, 0, 0, 0, high, low] => vec![v4(high, low)],
         // 6to4 (RFC 3056).
         [0x2002, high, low, ..] => vec![v4(high, low)],
-        // Teredo: the server, and the client with its bits turned over (RFC 4380 §4).
+        // Teredo: the server's address, and the client's with its bits inverted (RFC 4380 §4).
         [0x2001, 0, high, low, _, _, client_high, client_low] => vec![v4(high, low), v4(!client_high, !client_low)],
         _ => Vec::new(),
     }

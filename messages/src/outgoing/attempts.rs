@@ -1,7 +1,7 @@
-//! What came of an attempt, and what follows from it. The time and the random number are passed in.
+//! The outcome of a delivery attempt, and the retry schedule. The caller supplies the time and a random number.
 //!
-//! The waits double from 5 seconds up to a day (Standard Webhooks: exponential back-off with jitter over
-//! several days). A delivery that fails each of [`MOST_ATTEMPTS`] times is given up after about three days.
+//! The delay doubles from 5 seconds up to a day (Standard Webhooks: exponential backoff with jitter over several days).
+//! A delivery that fails [`MAX_ATTEMPTS`] times is given up after about three days.
 
 use super::address::Forbidden;
 use crate::back_off::back_off;
@@ -9,61 +9,58 @@ use chrono::{DateTime, TimeDelta};
 use governance::Timestamp;
 use std::net::IpAddr;
 
-/// How often a delivery is tried before it is given up.
 pub const MOST_ATTEMPTS: u32 = 17;
 
-/// A webhook is disabled when so many deliveries were given up since the last one that arrived.
+/// A webhook is disabled once this many deliveries were given up since its last successful one.
 pub const DEAD_MOST: u64 = 10;
 
-/// How much of an answer's body is kept, in bytes.
+/// The limit on the stored part of a response body.
 pub const RESPONSE_MOST: usize = 4096;
 
 const FIRST_WAIT: TimeDelta = TimeDelta::seconds(5);
 pub(super) const LONGEST_WAIT: TimeDelta = TimeDelta::days(1);
 
-/// Why there was no answer.
+/// The reason why an attempt got no response.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
-    /// The host's name has no address.
+    /// The host name didn't resolve.
     #[error("{}", t!(webhooks.unresolved, host = .0))]
     Unresolved(String),
     #[error(transparent)]
     Forbidden(#[from] Forbidden),
     #[error("{}", t!(webhooks.http_not_allowed, address = .0))]
     Unencrypted(IpAddr),
-    /// With the reason.
     #[error("{}", t!(webhooks.connection_failed, error = .0))]
     Connection(String),
-    /// TLS could not be agreed on, or the certificate is not trusted; with the reason.
+    /// The TLS handshake failed, or the certificate isn't trusted. Holds the reason.
     #[error("{}", t!(webhooks.tls_failed, error = .0))]
     Tls(String),
-    /// After so many seconds.
+    /// Holds the timeout in seconds.
     #[error("{}", t!(webhooks.timeout, seconds = .0))]
     Timeout(u64),
 }
 
-/// What came of an attempt.
+/// The outcome of one delivery attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The receiver has it.
     Delivered,
-    /// The receiver wants no more events: the webhook is to be disabled.
+    /// The receiver wants no more events, so the webhook must be disabled.
     Gone {
-        /// Why, as a sentence without a full stop.
+        /// A sentence without a full stop.
         says: String,
     },
     Failed {
-        /// Why, as a sentence without a full stop.
+        /// A sentence without a full stop.
         says: String,
-        /// How long the receiver asks to be left alone.
+        /// The delay that the receiver requested with `Retry-After`.
         wait: Option<TimeDelta>,
     },
 }
 
 impl Outcome {
-    /// What an answer means, by its status and its header `Retry-After` (RFC 9110 §10.2.3: seconds, or a date).
-    /// Any 2xx says that the receiver has it. A redirect is a failure: the new address was not agreed on, and could
-    /// be one that may not be called.
+    /// Classifies a response by its status and `Retry-After` header (seconds or a date, RFC 9110 §10.2.3). Any 2xx
+    /// counts as delivered. A redirect is a failure, because no one configured the new URL and it could be a blocked
+    /// address.
     pub fn of_answer(status: u16, retry_after: Option<&str>, now: Timestamp) -> Self {
         let says = match status {
             200..=299 => return Self::Delivered,
@@ -75,12 +72,11 @@ impl Outcome {
         Self::Failed { says, wait: retry_after.and_then(|text| wait(text, now)) }
     }
 
-    /// What it means that there was no answer.
     pub fn of_fault(fault: &Fault) -> Self {
         Self::Failed { says: fault.to_string(), wait: None }
     }
 
-    /// Why it failed; `None` where it was delivered.
+    /// Returns the reason for the failure, or `None` if the delivery succeeded.
     pub fn error(&self) -> Option<&str> {
         match self {
             Self::Delivered => None,
@@ -88,8 +84,7 @@ impl Outcome {
         }
     }
 
-    /// What follows, where `attempts` is how often the delivery was tried, this time included, and `random` any
-    /// number, evenly distributed.
+    /// Decides whether and when to retry. `attempts` includes this attempt. `random` must be uniformly distributed.
     pub fn next(&self, attempts: u32, now: Timestamp, random: u64) -> Next {
         match self {
             Self::Delivered => Next::Done,
@@ -99,36 +94,35 @@ impl Outcome {
         }
     }
 
-    /// When the next attempt is due, if there is one: later each time, and not before the receiver wants it.
+    /// Returns the time of the next attempt: after the backoff, and no earlier than the receiver requested.
     pub fn again(&self, attempts: u32, now: Timestamp, random: u64) -> Timestamp {
         let asked = match self {
             Self::Failed { wait, .. } => wait.unwrap_or_default().min(LONGEST_WAIT),
             Self::Delivered | Self::Gone { .. } => TimeDelta::zero(),
         };
-        // Never more than a day.
+        // Jitter must not push the delay above a day.
         let wait = back_off(FIRST_WAIT, LONGEST_WAIT, attempts, random).min(LONGEST_WAIT);
         now + wait.max(asked)
     }
 }
 
-/// What follows from an attempt.
+/// The step that follows a delivery attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// The delivery is made.
     Done,
-    /// It is tried again, not before this instant.
+    /// Retry at this time or later.
     Again(Timestamp),
-    /// It is dead. By hand it can be retried, once each time.
+    /// Mark the delivery as dead. Each manual retry makes one more attempt.
     GiveUp,
-    /// It is dead, and the webhook is disabled: what else waits for it is cancelled.
+    /// Mark the delivery as dead, disable the webhook and cancel its waiting deliveries.
     Disable,
 }
 
-/// How long `Retry-After` asks to wait; `None` where it cannot be read or asks for nothing.
+/// Parses `Retry-After` as a delay. Returns `None` if it's invalid or not positive.
 fn wait(retry_after: &str, now: Timestamp) -> Option<TimeDelta> {
     let text = retry_after.trim();
     let wait = if text.bytes().all(|byte| byte.is_ascii_digit()) {
-        // What is too long to read is too long to wait for.
+        // A number that overflows counts as the maximum delay.
         text.parse().ok().and_then(TimeDelta::try_seconds).unwrap_or(LONGEST_WAIT)
     } else {
         DateTime::parse_from_rfc2822(text).ok()?.to_utc() - now
@@ -136,14 +130,14 @@ fn wait(retry_after: &str, now: Timestamp) -> Option<TimeDelta> {
     (wait > TimeDelta::zero() && !text.is_empty()).then_some(wait)
 }
 
-/// Why a webhook is disabled, as a sentence without a full stop, when so many deliveries were given up since
-/// the last one that arrived; `None` while it goes on.
+/// Returns the reason to disable a webhook, as a sentence without a full stop, once `dead` reaches
+/// [`MAX_DEAD_DELIVERIES`]. `dead` counts the deliveries given up since the last successful one.
 pub fn disabled_by_dead(dead: u64) -> Option<String> {
     (dead >= DEAD_MOST).then(|| t!(webhooks.too_many_failures, count = dead))
 }
 
-/// The beginning of an answer's body as it is kept: at most [`RESPONSE_MOST`] bytes, as text without NUL (which
-/// PostgreSQL cannot store).
+/// Returns the start of a response body for storage: at most [`MAX_RESPONSE_BYTES`], and without NUL, which PostgreSQL
+/// can't store.
 pub fn excerpt(body: &[u8]) -> String {
     let mut text = String::from_utf8_lossy(&body[..body.len().min(RESPONSE_MOST)]).replace('\0', "\u{fffd}");
     text.truncate(text.floor_char_boundary(RESPONSE_MOST));
@@ -203,7 +197,7 @@ mod tests {
 
     #[test]
     fn the_waits_double_from_five_seconds_to_a_day() {
-        // 20 of 41 is the middle: neither more nor less.
+        // A random value of 20 means no jitter.
         let waits: Vec<_> = (1..MOST_ATTEMPTS).map(|attempts| waits_after(attempts, 20).num_seconds()).collect();
         assert_eq!(waits, [5, 10, 20, 40, 80, 160, 320, 640, 1280, 2560, 5120, 10240, 20480, 40960, 81920, 86400]);
         let total = TimeDelta::seconds(waits.iter().sum());

@@ -1,5 +1,6 @@
-//! Approvals as the draft of CDEvents 0.6.0 tells them (schemas `approvalcreated`, `approvalupdated`, `approvalclosed`).
-//! Each of its updates is a decision, so what else happens to a request that waits has a type of our own.
+//! Approval events in the format of the CDEvents 0.6.0 draft (schemas `approvalcreated`, `approvalupdated`,
+//! `approvalclosed`). Every update in the draft is a decision, so other events of a pending request use Countersign's
+//! own types.
 
 use super::cloud_event::{Approval, page};
 use governance::event::{EventKind, Happening};
@@ -9,24 +10,24 @@ use governance::wire::events::EventView;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// The version of CDEvents in which a webhook is told of approvals.
+/// The CDEvents version in which a webhook receives approval events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub enum CdEventsVersion {
-    /// In the form of 0.4.1, which has no events about approvals: their types and fields are Countersign's own.
+    /// The format of 0.4.1. That version has no approval events, so their types and fields are Countersign's own.
     #[default]
     #[serde(rename = "0.4.1")]
     V04,
-    /// By the draft of 0.6.0, which has them.
+    /// The 0.6.0 draft, which defines approval events.
     #[serde(rename = "0.6.0-draft")]
     V06,
 }
 
 impl CdEventsVersion {
-    /// All of them, the newest first.
+    /// All versions, newest first.
     pub const ALL: [Self; 2] = [Self::V06, Self::V04];
 
-    /// As CDEvents writes it.
+    /// Returns the version string that CDEvents uses.
     pub const fn key(self) -> &'static str {
         match self {
             Self::V04 => "0.4.1",
@@ -34,7 +35,7 @@ impl CdEventsVersion {
         }
     }
 
-    /// Whether a kind of event that is about an approval is told as one.
+    /// Returns whether this version sends the event kind as a CDEvents approval event.
     pub(super) const fn tells(self, kind: EventKind) -> bool {
         match (self, Approval::of(kind)) {
             (_, None) => false,
@@ -46,7 +47,7 @@ impl CdEventsVersion {
     }
 }
 
-/// What the draft's subject says of an approval.
+/// Builds the draft's `subject.content` for an approval event.
 pub(super) fn content(approval: Approval, event: &EventView, public_url: &str) -> Value {
     let mut content = json!({
         "approvalDetailsUrl": page(event, public_url).unwrap_or_else(|| public_url.to_owned()),
@@ -64,8 +65,8 @@ pub(super) fn content(approval: Approval, event: &EventView, public_url: &str) -
     content
 }
 
-/// What was decided, in the draft's words. It wants one also where nobody decided: what is cancelled or expires is
-/// deferred.
+/// Returns the draft's `decision` value. The draft requires one even if no one decided, so cancelled and expired
+/// requests are `deferred`.
 fn decision(approval: Approval, event: &EventView) -> &'static str {
     match (approval, event.happening()) {
         (Approval::Closed(status @ ("approved" | "rejected")), _) => status,
@@ -76,7 +77,7 @@ fn decision(approval: Approval, event: &EventView) -> &'static str {
     }
 }
 
-/// Who did it: a member, or Countersign itself.
+/// Returns the actor's URN: a member, or Countersign itself.
 fn urn(event: &EventView) -> String {
     match &event.actor {
         Some(actor) => format!("urn:countersign:member:{}", actor.id),
@@ -84,7 +85,7 @@ fn urn(event: &EventView) -> String {
     }
 }
 
-/// The page about what the action is aimed at.
+/// Returns the URL of the target's settings page.
 fn target(event: &EventView, public_url: &str) -> String {
     let kind = event.resource.map_or(Scope::Organization, |resource| resource.kind);
     let kinds = match kind {

@@ -1,27 +1,27 @@
-//! Which chat program reads the messages of a webhook.
+//! The chat app that receives a webhook's messages.
 
 use super::Endpoint;
 use serde::{Deserialize, Serialize};
 
-/// A chat program, by how it reads messages that are written for Slack.
+/// The chat app that receives Slack-format messages. Apps differ in how they read them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Chat {
-    /// The one whose addresses look like the webhook's.
+    /// Detects the app from the webhook's URL.
     #[default]
     Auto,
-    /// Slack, and Mattermost, which reads text as Slack does.
+    /// Slack, or Mattermost, which reads text the same way.
     Slack,
-    /// Rocket.Chat, which shows Slack's escapes (`&amp;`) as they stand.
+    /// Rocket.Chat, which shows Slack's escapes (`&amp;`) literally.
     RocketChat,
 }
 
 impl Chat {
-    /// All of them, in the order in which they are offered.
+    /// All options, in display order.
     pub const ALL: [Self; 3] = [Self::Auto, Self::Slack, Self::RocketChat];
 
-    /// The stable key: for machines.
+    /// Returns the stable key for APIs.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Auto => "auto",
@@ -30,14 +30,14 @@ impl Chat {
         }
     }
 
-    /// The program itself, never [`Auto`](Self::Auto). Rocket.Chat's addresses end in `/hooks/ID/TOKEN`, Mattermost's in
-    /// `/hooks/ID`.
+    /// Resolves [`Auto`](Self::Auto) to a specific app. Rocket.Chat's URLs end in `/hooks/ID/TOKEN`, and Mattermost's
+    /// in `/hooks/ID`.
     pub fn at(self, endpoint: &Endpoint) -> Self {
         if self != Self::Auto {
             return self;
         }
         let path = endpoint.as_str().split('?').next().unwrap_or_default();
-        // Scheme, nothing, and host stand before it.
+        // The first three segments are the scheme, an empty string and the host.
         let hook = path.split('/').skip(3).skip_while(|part| *part != "hooks").skip(1);
         if hook.filter(|part| !part.is_empty()).count() > 1 { Self::RocketChat } else { Self::Slack }
     }

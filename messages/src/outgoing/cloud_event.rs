@@ -1,14 +1,15 @@
-//! The body of a delivery: CloudEvents 1.0 in JSON.
+//! Builds the body of a delivery as CloudEvents 1.0 JSON.
 //!
-//! What happens to a request until it is decided is told in CDEvents' words: an approval is created when the
-//! request is opened, updated while it waits, closed when it is decided or ends. A request that no policy gates, or that
-//! break-glass lets through, is opened and closed at once. An approval that is lost is updated, and closed again
-//! later. What is done with an approval (claimed, succeeded, failed, refused) is no longer about the approval.
+//! A request's events up to its decision use CDEvents terms. An approval is created when the request is opened, updated
+//! while it's pending, and closed when it's decided or ends. A request that needs no approval, or that break-glass
+//! bypasses, is created and closed at once. If a request loses its approval, the approval is updated, and closed again
+//! later. Events after the approval (claimed, succeeded, failed, refused) aren't approval events.
 //!
-//! So it is since before CDEvents had approvals; [`CdEventsVersion::V06`] follows its draft instead.
+//! The mapping above is Countersign's own, because CDEvents 0.4.1 has no approval events. [`CdEventsVersion::V06`]
+//! follows the 0.6.0 draft instead.
 //!
-//! Everything else has a type of our own, `dev.countersign.` and the kind's key. The event itself is the same
-//! in both: as the audit log shows it, with the organization and the address of the page about it.
+//! All other events have the type `dev.countersign.` plus the kind's key. Both forms carry the audit log's view of the
+//! event, with the organization and the URL of the related page.
 
 use super::cdevents::{self, CdEventsVersion};
 use governance::Timestamp;
@@ -18,21 +19,21 @@ use governance::wire::accounts::OrganizationRef;
 use governance::wire::events::EventView;
 use serde_json::{Value, json};
 
-/// The type of a test.
+/// The CloudEvents type of a test delivery.
 pub const TEST_TYPE: &str = "dev.countersign.webhook.test";
 
-/// What becomes of an approval.
+/// The CDEvents lifecycle step of an approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Approval {
     Created,
     Updated,
-    /// With the outcome, in one word.
+    /// Holds the outcome, such as "approved".
     Closed(&'static str),
 }
 
 impl Approval {
-    /// What a kind of event means for the approval; `None` where it is not about one. Every kind has to be
-    /// thought of.
+    /// Returns `None` if the event kind isn't about an approval. The match is exhaustive, so every new kind must be
+    /// classified.
     pub(super) const fn of(kind: EventKind) -> Option<Self> {
         use EventKind as K;
         match kind {
@@ -146,7 +147,7 @@ impl Approval {
     }
 }
 
-/// The CloudEvents type of a kind of event; `None` is that of one which cannot be read.
+/// Returns the CloudEvents type for an event kind. `kind` is `None` for an event that can't be parsed.
 pub fn event_type(kind: Option<EventKind>, version: CdEventsVersion) -> String {
     match kind.map(|kind| (kind, Approval::of(kind).filter(|_| version.tells(kind)))) {
         Some((_, Some(approval))) => format!("dev.cdevents.approval.{}.0.1.0", approval.word()),
@@ -155,8 +156,7 @@ pub fn event_type(kind: Option<EventKind>, version: CdEventsVersion) -> String {
     }
 }
 
-/// The body that tells a webhook of an event. `public_url` is the address at which people reach this server,
-/// without a slash at the end.
+/// Builds the webhook body for an event. `public_url` is the server's public URL, without a trailing slash.
 pub fn cloud_event(
     event: &EventView,
     organization: &OrganizationRef,
@@ -200,7 +200,7 @@ pub fn cloud_event(
     envelope(json!(event.id), &source, &kind, &subject, event.at, data)
 }
 
-/// The body of a test.
+/// Builds the body of a test delivery.
 pub fn test_event(
     id: DeliveryId,
     at: Timestamp,
@@ -212,7 +212,7 @@ pub fn test_event(
     envelope(json!(id), &source(organization, public_url), TEST_TYPE, webhook, at, data)
 }
 
-/// CloudEvents 1.0, JSON format §3.
+/// Wraps `data` in a CloudEvents 1.0 envelope (JSON format §3).
 pub(super) fn envelope(id: Value, source: &str, kind: &str, subject: &str, at: Timestamp, data: Value) -> Value {
     json!({
         "specversion": "1.0",
@@ -226,18 +226,18 @@ pub(super) fn envelope(id: Value, source: &str, kind: &str, subject: &str, at: T
     })
 }
 
-/// Where events of an organization come from: together with their `id` it is unique everywhere.
+/// Returns the CloudEvents `source` of an organization. Together with an event's `id`, it's globally unique.
 pub(super) fn source(organization: &OrganizationRef, public_url: &str) -> String {
     format!("{public_url}/organizations/{}", organization.id)
 }
 
-/// The address of the page about what an event belongs to.
+/// Returns the URL of the event's request or break-glass session.
 pub(crate) fn page(event: &EventView, public_url: &str) -> Option<String> {
     let request = event.request.as_ref().map(|request| format!("{public_url}/approvals/{}", request.id));
     request.or_else(|| event.session.as_ref().map(|session| format!("{public_url}/break-glass/{}", session.id)))
 }
 
-/// What CDEvents' subject says of an approval, with the names that CDEvents' tickets have.
+/// Builds `subject.content` for CDEvents 0.4.1, with the field names of its ticket events.
 fn content(approval: Approval, event: &EventView, public_url: &str) -> Value {
     let who = event.who();
     let mut content = json!({ "summary": event.subject });

@@ -1,4 +1,4 @@
-//! Where a webhook sends to.
+//! Parses and validates webhook URLs.
 
 use super::address::{Network, may_call};
 use super::attempts::Fault;
@@ -8,15 +8,13 @@ use std::net::IpAddr;
 use std::str::FromStr;
 use url::{Host, Url};
 
-/// The longest address, in characters.
 const LONGEST: usize = 2_000;
 
-/// The address that a webhook sends to: `https://`, or `http://` to a network that the configuration allows; no
-/// user name, no password, no fragment, at most 2,000 characters.
+/// A webhook's URL: `https://`, or `http://` to a network that the configuration allows. It has no user name, password
+/// or fragment, and at most 2,000 characters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Endpoint(Url);
 
-/// Why an address cannot be one of a webhook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadEndpoint {
     #[error("{}", t!(webhooks.url_missing))]
@@ -40,7 +38,7 @@ impl FromStr for Endpoint {
         if text.is_empty() {
             return Err(BadEndpoint::Missing);
         }
-        // Otherwise what is too long would be read first, and line breaks left away.
+        // Check before parsing, because the parser would process oversized input and silently drop line breaks.
         if text.len() > LONGEST {
             return Err(BadEndpoint::Long);
         }
@@ -57,7 +55,7 @@ impl FromStr for Endpoint {
         if url.fragment().is_some() {
             return Err(BadEndpoint::Fragment);
         }
-        // As it is kept, it may have become longer.
+        // Normalization can make the URL longer.
         if url.as_str().len() > LONGEST {
             return Err(BadEndpoint::Long);
         }
@@ -66,11 +64,9 @@ impl FromStr for Endpoint {
 }
 
 impl Endpoint {
-    /// Reads an address that somebody enters. `http://` is accepted where the configuration allows any network; an
-    /// IP address in it must be one that may be called. What a name is resolved to is looked at when it is called.
-    ///
-    /// # Errors
-    /// Of the field `field`, in words.
+    /// Validates a URL from user input, and reports errors under `field`. Accepts `http://` only if the configuration
+    /// allows at least one network. An IP address must be allowed. A host name is checked later, when it's resolved for
+    /// a call.
     pub fn check(field: &str, text: &str, allow: &[Network]) -> Result<Self, FieldErrors> {
         let endpoint: Self = text.parse().map_err(|bad: BadEndpoint| FieldErrors::one(field, bad.to_string()))?;
         if !endpoint.is_https() && allow.is_empty() {
@@ -82,11 +78,8 @@ impl Endpoint {
         Ok(endpoint)
     }
 
-    /// The addresses among those that its name was resolved to which may be called. The connection must be made to
-    /// one of them, without resolving the name again.
-    ///
-    /// # Errors
-    /// If there is none: why the first may not be called.
+    /// Filters the host's resolved addresses to the allowed ones. The caller must connect to one of them without
+    /// resolving the name again. If none is allowed, fails with the error for the first address.
     pub fn callable(&self, resolved: &[IpAddr], allow: &[Network]) -> Result<Vec<IpAddr>, Fault> {
         let allowed = |address: IpAddr| allow.iter().any(|network| network.contains(address.to_canonical()));
         let check = |address: IpAddr| -> Result<IpAddr, Fault> {
@@ -107,17 +100,16 @@ impl Endpoint {
         Ok(callable)
     }
 
-    /// Whether the connection is encrypted.
     pub fn is_https(&self) -> bool {
         self.0.scheme() == "https"
     }
 
-    /// The host as it stands in the address: a name, or an IP address, with brackets where it is IPv6.
+    /// Returns the host as written in the URL: a name, or an IP address with brackets for IPv6.
     pub fn host(&self) -> &str {
         self.0.host_str().unwrap_or_default()
     }
 
-    /// The host's IP address, where it has no name that must be resolved.
+    /// Returns the IP address if the host is one, or `None` for a name.
     pub fn address(&self) -> Option<IpAddr> {
         match self.0.host()? {
             Host::Ipv4(address) => Some(address.into()),
@@ -126,13 +118,12 @@ impl Endpoint {
         }
     }
 
-    /// The port to connect to.
     pub fn port(&self) -> u16 {
         self.0.port_or_known_default().unwrap_or(443)
     }
 
-    /// The address without what makes it a secret: its path and its query. "https://hooks.slack.com/…B2Xa" is told
-    /// from another one by its last four characters, where it has at least sixteen after the host.
+    /// Returns the URL without its secret path and query: "https://hooks.slack.com/…B2Xa". Keeps the last four
+    /// characters to distinguish URLs, if more than 16 follow the host.
     pub fn masked(&self) -> String {
         let host = &self.0[..url::Position::BeforePath];
         let rest = &self.0[url::Position::BeforePath..];
@@ -140,7 +131,7 @@ impl Endpoint {
         format!("{host}/…{shown}")
     }
 
-    /// The whole address, as it is kept.
+    /// Returns the full, normalized URL.
     pub fn as_str(&self) -> &str {
         self.0.as_str()
     }

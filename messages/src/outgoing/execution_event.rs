@@ -1,4 +1,4 @@
-//! The body with which an approved request is handed to its executor: CloudEvents 1.0 in JSON.
+//! Builds the CloudEvents 1.0 JSON body that hands an approved request to its executor.
 
 use super::cloud_event::{envelope, source};
 use governance::Timestamp;
@@ -14,31 +14,28 @@ use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// The type of what is handed to an executor.
+/// The CloudEvents type of the body that an executor receives.
 pub const EXECUTION_TYPE: &str = "dev.countersign.execution.requested";
 
-/// What is handed to an executor.
+/// The data that an executor receives with a request.
 #[derive(Clone, Copy, Debug)]
 pub struct Handover<'a> {
-    /// The same in every attempt.
+    /// Stays the same across attempts.
     pub id: ExecutionId,
     pub request: &'a Request,
     pub payload: Option<&'a Payload>,
     pub claim: ClaimId,
-    /// When it was claimed.
     pub at: Timestamp,
-    /// The address for reports. Whoever knows it may report.
+    /// The URL for the executor's reports. Anyone who knows it can report.
     pub callback: &'a str,
-    /// Until when it takes reports in any case: the time limit counts from the acknowledgement, which comes later.
+    /// The callback works at least until this time. The time limit only starts at the acknowledgement, which comes
+    /// later.
     pub callback_until: Timestamp,
     pub limit_minutes: u32,
 }
 
-/// The body, as the text that is signed and sent. `public_url` is the address at which people reach this server, without
-/// a slash at the end.
-///
-/// # Errors
-/// None: each part has a JSON form.
+/// Returns the exact text that is signed and sent. `public_url` is the server's public URL, without a trailing slash.
+/// Serialization doesn't fail in practice.
 pub fn execution_event(
     handover: &Handover<'_>,
     organization: &OrganizationRef,
@@ -65,14 +62,14 @@ pub fn execution_event(
     let (source, subject) = (source(organization, public_url), request.id.to_string());
     let mut body = fields(envelope(json!(id), &source, EXECUTION_TYPE, &subject, at, Value::Null))?;
     let mut data = fields(data)?;
-    // Of a request from before numbers kept their digits, the executor compares the digest that was approved.
+    // Send the approved digest for the executor to compare. Older requests were digested with rounded numbers.
     let payload = payload.map(|payload| WholePayload { digest: request.digest, ..payload.clone().into() });
     data.insert("payload".to_owned(), to_raw_value(&payload)?);
     body.insert("data".to_owned(), to_raw_value(&data)?);
     serde_json::to_string(&body)
 }
 
-/// The fields of an object as texts: a [`Value`] would round the numbers of a payload.
+/// Splits an object into raw JSON fields, because a [`Value`] would round the numbers in a payload.
 fn fields(object: Value) -> serde_json::Result<BTreeMap<String, Box<RawValue>>> {
     serde_json::from_value(object)
 }

@@ -1,4 +1,4 @@
-//! What an executor is sent, and where to.
+//! Validates an executor's settings.
 
 use super::{Endpoint, Network};
 use governance::action::{Action, Actions, Executor};
@@ -7,22 +7,20 @@ use governance::fields::FieldErrors;
 use governance::wire::executors::ExecutorChange;
 use std::collections::BTreeSet;
 
-/// What an executor does, as it was checked.
+/// An executor's validated settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExecutorSettings {
     pub endpoint: Endpoint,
-    /// The actions that it carries out; empty for all that callers would.
+    /// The actions that the executor runs. Empty means all actions that callers would otherwise run.
     pub actions: BTreeSet<Action>,
-    /// For how many minutes after the acknowledgement it may take until its result.
+    /// The time allowed between the executor's acknowledgement and its result.
     pub limit_minutes: u32,
     pub enabled: bool,
 }
 
 impl ExecutorSettings {
-    /// What is meant. `known` are the organization's actions, `allow` the networks that the configuration allows executors to call.
-    ///
-    /// # Errors
-    /// For each field that cannot be accepted.
+    /// Validates the input. `known` are the organization's actions, and `allow` are the networks that the configuration
+    /// allows executors to call.
     pub fn check(change: &ExecutorChange, known: &Actions, allow: &[Network]) -> Result<Self, FieldErrors> {
         let mut errors = FieldErrors::default();
         let endpoint = Endpoint::check("url", &change.url, allow).map_err(|found| errors.0.extend(found.0)).ok();

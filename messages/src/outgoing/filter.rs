@@ -1,29 +1,27 @@
-//! Which events a webhook wants, as patterns.
+//! Patterns that select the events that a webhook receives.
 
 use governance::event::EventKind;
 use governance::fields::FieldErrors;
 use serde::{Deserialize, Serialize};
 
-/// What some events have in common. They are in the order in which kinds are listed.
+/// A pattern that matches event kinds. Patterns sort in the order of [`EventKind::ALL`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Pattern {
     /// `*`: every event.
     All,
-    /// `request.approved`, or `request.*`: the first kind with that noun.
+    /// `request.approved`, or `request.*`. For a wildcard, `first` is the first kind in that category.
     Kinds { first: EventKind, all_of_noun: bool },
 }
 
-/// The events that a webhook wants: at least one pattern, none twice, none that another one covers, in the
-/// order in which kinds are listed. A pattern covers kinds that do not exist yet, too.
+/// The events that a webhook subscribes to. Has at least one pattern, sorted, with no duplicates or redundant patterns.
+/// Wildcards also match kinds that are added later.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<String>", into = "Vec<String>")]
 pub struct EventFilter(Vec<Pattern>);
 
 impl EventFilter {
-    /// Reads patterns: `*`, `request.*`, `request.approved`. The errors are of the field `field`.
-    ///
-    /// # Errors
-    /// If there is no pattern, and for each that covers nothing.
+    /// Parses patterns such as `*`, `request.*` and `request.approved`. Fails if the list is empty or a pattern is
+    /// unknown, and reports errors under `field`.
     pub fn parse<T: AsRef<str>>(field: &str, patterns: &[T]) -> Result<Self, FieldErrors> {
         let mut errors = FieldErrors::default();
         let mut found = Vec::new();
@@ -43,17 +41,16 @@ impl EventFilter {
         errors.or(Self(found))
     }
 
-    /// Every event.
+    /// Returns a filter that matches every event.
     pub fn all() -> Self {
         Self(vec![Pattern::All])
     }
 
-    /// Whether events of a kind are wanted.
     pub fn wants(&self, kind: EventKind) -> bool {
         self.0.iter().any(|pattern| pattern.wants(kind))
     }
 
-    /// The patterns, as they are written.
+    /// Returns the patterns as strings.
     pub fn patterns(&self) -> Vec<String> {
         self.0.iter().map(|pattern| pattern.text()).collect()
     }
@@ -93,7 +90,7 @@ impl Pattern {
         }
     }
 
-    /// Whether it wants all that another one wants.
+    /// Returns whether this pattern matches every kind that `other` matches.
     fn covers(self, other: Self) -> bool {
         match other {
             Self::All => self == Self::All,
@@ -113,12 +110,12 @@ impl Pattern {
     }
 }
 
-/// The part of a kind's key before the full stop: `request`.
+/// Returns the part of a kind's key before the dot, such as `request`.
 fn noun_of(kind: EventKind) -> &'static str {
     kind.key().split_once('.').map_or(kind.key(), |(noun, _)| noun)
 }
 
-/// The nouns of all kinds (`request`, `break_glass`), in the order in which kinds are listed.
+/// Returns the categories of all kinds (`request`, `break_glass`), in the order of [`EventKind::ALL`].
 pub fn nouns() -> Vec<&'static str> {
     let mut nouns: Vec<_> = EventKind::ALL.iter().map(|kind| noun_of(*kind)).collect();
     nouns.dedup();

@@ -1,27 +1,27 @@
-//! What leaves for webhooks: which events, in which words, signed how, to which addresses, and how
-//! often it is tried. The outbox and the connections are the server's; what they must do is decided here.
+//! Rules for outgoing webhooks: event filters, bodies, signatures, allowed addresses and retries. The server runs the
+//! outbox and makes the connections.
 //!
-//! | file | what it decides | where the rule comes from |
+//! | item | purpose | standard |
 //! |---|---|---|
-//! | [`EventFilter`] | which events a webhook wants | |
+//! | [`EventFilter`] | the events that a webhook subscribes to | |
 //! | [`cloud_event()`] | the body | CloudEvents 1.0 (JSON format) |
-//! | [`CdEventsVersion`] | how approvals are told | CDEvents, the draft of 0.6.0 |
-//! | [`ExecutorSettings`], [`execution_event()`] | what an executor is sent, and where to | CloudEvents 1.0 (JSON format) |
-//! | [`WebhookSecret`], [`Message`] | the signature | Standard Webhooks |
-//! | [`slack`], [`Chat`] | the body for chat, and what its answers mean | Slack's Block Kit and incoming webhooks |
-//! | [`Endpoint`], [`Network`] | where to, and which addresses may be called | IANA's registries of special-purpose addresses |
-//! | [`Outcome`], [`Next`] | what an answer means, when to try again, pause or give up | Standard Webhooks |
+//! | [`CdEventsVersion`] | the format of approval events | CDEvents, the draft of 0.6.0 |
+//! | [`ExecutorSettings`], [`execution_event()`] | an executor's endpoint and body | CloudEvents 1.0 (JSON format) |
+//! | [`WebhookSecret`], [`WebhookMessage`] | the signature | Standard Webhooks |
+//! | [`slack`], [`Chat`] | chat messages and responses | Slack's Block Kit and incoming webhooks |
+//! | [`Endpoint`], [`AllowedNetwork`] | URLs and allowed addresses | IANA's special-purpose address registries |
+//! | [`DeliveryOutcome`], [`NextDeliveryStep`] | retrying, pausing and giving up | Standard Webhooks |
 //!
 //! # Rules
 //!
-//! - Delivery is at least once. Every attempt at a delivery has the same `webhook-id`, also one by hand, so
-//!   that a receiver can tell a repetition; events may arrive in another order than that of their sequences.
-//! - A webhook is called at an address that was looked at, not at a name that may have another address a
-//!   moment later. Who connects must connect to what [`Endpoint::callable`] gave, and follow no redirect.
-//! - Making, changing, disabling and deleting a webhook and rotating its secret are events of the organization,
-//!   and go to webhooks that want them. Attempts are not, nor is retrying by hand: the same bytes go to
-//!   the same address, nothing is decided, the delivery keeps its own list of attempts, and an event that
-//!   tells of a delivery would be delivered itself, without an end.
+//! - Delivery is at least once. All attempts of a delivery have the same `webhook-id`, including manual ones, so a
+//!   receiver can detect duplicates. Events can arrive out of sequence.
+//! - A webhook is called at a checked IP address, because its host name could resolve to another address a moment
+//!   later. Callers must connect to an address from [`Endpoint::allowed_addresses`], and must not follow redirects.
+//! - Creating, changing, disabling and deleting a webhook and rotating its secret are recorded as events, and delivered
+//!   to subscribed webhooks. Attempts and manual retries aren't: they resend the same bytes to the same URL, and the
+//!   delivery has its own list of attempts. An event about a delivery would also be delivered itself, in an endless
+//!   loop.
 
 mod address;
 mod attempts;
@@ -49,24 +49,24 @@ pub use secret::{BadSecret, BadSignature, Message, WebhookSecret};
 
 use serde::{Deserialize, Serialize};
 
-/// How events are told to a receiver.
+/// The format in which a webhook receives events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Format {
-    /// CloudEvents, signed as Standard Webhooks says.
+    /// CloudEvents, signed according to Standard Webhooks.
     #[default]
     Standard,
-    /// Messages for an incoming webhook of Slack, Mattermost or Rocket.Chat. The address is the secret, so it is
-    /// never shown as a whole once it is kept.
+    /// Messages for an incoming webhook of Slack, Mattermost or Rocket.Chat. The URL is the secret, so it's never shown
+    /// in full after it's saved.
     Slack,
 }
 
 impl Format {
-    /// Both, in the order in which they are offered.
+    /// All formats, in display order.
     pub const ALL: [Self; 2] = [Self::Standard, Self::Slack];
 
-    /// The stable key: for machines and addresses.
+    /// Returns the stable key for APIs and URLs.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Standard => "standard",
@@ -82,7 +82,7 @@ impl std::str::FromStr for Format {
     }
 }
 
-/// The settings of a webhook, checked.
+/// A webhook's validated settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebhookSettings {
     pub name: String,
@@ -90,8 +90,8 @@ pub struct WebhookSettings {
     pub endpoint: Endpoint,
     pub events: EventFilter,
     pub enabled: bool,
-    /// `None` where nobody chose one.
+    /// `None` if the input doesn't specify a version.
     pub cdevents: Option<CdEventsVersion>,
-    /// `None` where nobody chose one.
+    /// `None` if the input doesn't specify a chat app.
     pub chat: Option<Chat>,
 }

@@ -1,24 +1,24 @@
-//! When a receiver gets nothing at all for a while.
+//! Pauses all deliveries to a receiver after a failed attempt.
 
 use super::Format;
 use super::attempts::{LONGEST_WAIT, Next, Outcome};
 use chrono::TimeDelta;
 use governance::Timestamp;
 
-/// How long a message that could not be sent holds up those after it in a chat.
+/// The longest time that a failed chat message can delay the messages after it.
 const IN_ORDER_MOST: TimeDelta = TimeDelta::minutes(10);
 
 impl Format {
-    /// Whether deliveries are made one at a time and in their order, as people read them.
+    /// Returns whether deliveries are sent one at a time and in order, because people read them as a timeline.
     pub const fn in_order(self) -> bool {
         matches!(self, Self::Slack)
     }
 }
 
 impl Outcome {
-    /// Until when the receiver gets nothing at all after this attempt, which it answered with `status`, and after which
-    /// `next` follows. A receiver is left alone for as long as it asks, a day at most. Where deliveries keep their order,
-    /// the others also wait for one that failed, but not for one that was refused for what it says.
+    /// Returns the time until which all deliveries to the receiver pause after this attempt. Honours `Retry-After` for
+    /// up to a day. For ordered formats, later deliveries also wait for the failed one, unless it was rejected for its
+    /// content.
     pub fn pause(&self, format: Format, status: Option<u16>, next: Next, now: Timestamp) -> Option<Timestamp> {
         let Self::Failed { wait, .. } = self else { return None };
         let asked = wait.map(|wait| now + wait.min(LONGEST_WAIT));
@@ -37,7 +37,7 @@ mod tests {
     use crate::outgoing::slack;
     use governance::samples::noon;
 
-    /// For how many seconds a receiver is left alone after it answered so.
+    /// Returns the pause in seconds after the given response.
     fn paused(format: Format, status: u16, retry_after: Option<&str>, attempts: u32) -> Option<i64> {
         let outcome = match format {
             Format::Standard => Outcome::of_answer(status, retry_after, noon()),

@@ -1,5 +1,5 @@
-//! Signatures of Standard Webhooks: `v1,` and the base64 of HMAC-SHA256 over `id.timestamp.body`.
-//! Randomness and the time are passed in.
+//! Standard Webhooks signatures: `v1,` plus the base64 of HMAC-SHA256 over `id.timestamp.body`. The caller supplies
+//! randomness and the time.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -12,33 +12,30 @@ use zeroize::Zeroizing;
 const PREFIX: &str = "whsec_";
 const VERSION: &str = "v1,";
 
-/// The secret that a webhook and its receiver share: 24 to 64 bytes. It does not show itself, and
-/// is wiped from memory when it is dropped.
+/// The secret that a webhook shares with its receiver: 24 to 64 bytes. It's redacted in `Debug` output and zeroed on
+/// drop.
 #[derive(Clone)]
 pub struct WebhookSecret(Zeroizing<Vec<u8>>);
 
 impl WebhookSecret {
-    /// A new secret of 32 bytes from a good source of randomness.
+    /// Creates a secret from 32 cryptographically random bytes.
     pub fn from_random(bytes: &[u8; 32]) -> Self {
         Self(Zeroizing::new(bytes.to_vec()))
     }
 
-    /// `whsec_` and base64: what the receiver needs, and what is stored. It parses back.
+    /// Returns the secret as `whsec_` plus base64, for the receiver and for storage. `FromStr` parses this format.
     pub fn reveal(&self) -> Zeroizing<String> {
         Zeroizing::new(format!("{PREFIX}{}", STANDARD.encode(&*self.0)))
     }
 
-    /// The signature of a message: `v1,<base64>`.
+    /// Returns the message's signature as `v1,<base64>`.
     pub fn sign(&self, message: &Message<'_>) -> String {
         format!("{VERSION}{}", STANDARD.encode(self.mac(message).finalize().into_bytes()))
     }
 
-    /// Whether one of the signatures in a `webhook-signature` header is this secret's, as a receiver finds out:
-    /// in constant time, and only for a message that was sent within `tolerance` seconds of `now` (seconds
-    /// since 1970; Standard Webhooks libraries take five minutes). Signatures of other versions are passed over.
-    ///
-    /// # Errors
-    /// If the message is too old, from the future, or not signed with this secret.
+    /// Verifies a `webhook-signature` header as a receiver does, in constant time. One signature in it must match this
+    /// secret, and the message must be within `tolerance` seconds of `now` (Unix time). Standard Webhooks libraries
+    /// allow five minutes. Signatures of other versions are ignored.
     pub fn verify(&self, message: &Message<'_>, header: &str, now: i64, tolerance: u32) -> Result<(), BadSignature> {
         let age = now.saturating_sub(message.at);
         if age > i64::from(tolerance) {
@@ -54,7 +51,7 @@ impl WebhookSecret {
     }
 
     fn mac(&self, message: &Message<'_>) -> Hmac<Sha256> {
-        // HMAC fills a key that is shorter than its block of 64 bytes with zeros (RFC 2104 §2).
+        // HMAC pads a key that is shorter than its 64-byte block with zeros (RFC 2104 §2).
         let mut block = Zeroizing::new([0; 64]);
         block.iter_mut().zip(self.0.iter()).for_each(|(to, from)| *to = *from);
         let mac = <Hmac<Sha256> as hmac::digest::KeyInit>::new((&*block).into());
@@ -68,7 +65,6 @@ impl fmt::Debug for WebhookSecret {
     }
 }
 
-/// The text is no secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", t!(webhooks.bad_secret))]
 pub struct BadSecret;
@@ -81,19 +77,19 @@ impl FromStr for WebhookSecret {
     }
 }
 
-/// What is signed.
+/// The parts of a delivery that are signed.
 #[derive(Clone, Copy, Debug)]
 pub struct Message<'a> {
-    /// The same in every attempt; without a full stop.
+    /// Stays the same across attempts. Must not contain a dot.
     pub id: &'a str,
-    /// When it is sent, in seconds since 1970: anew for every attempt.
+    /// The Unix time of this attempt, in seconds.
     pub at: i64,
     pub body: &'a [u8],
 }
 
 impl Message<'_> {
-    /// The headers that a delivery has, signed with each of these secrets: the current one first, then
-    /// the previous one as long as it is valid.
+    /// Returns the delivery's headers, with one signature per secret. Pass the current secret first, and then the
+    /// previous one while it's still valid.
     pub fn headers<'s>(&self, secrets: impl IntoIterator<Item = &'s WebhookSecret>) -> [(&'static str, String); 3] {
         let signatures = secrets.into_iter().map(|secret| secret.sign(self)).collect::<Vec<_>>().join(" ");
         [
@@ -104,7 +100,6 @@ impl Message<'_> {
     }
 }
 
-/// Why a message is not to be trusted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadSignature {
     #[error("{}", t!(webhooks.signature_too_old))]

@@ -1,14 +1,14 @@
-//! The result as text.
+//! Prints a verification result as text.
 
 use super::result::{Told, Verification};
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW, thousands};
 use governance::audit::Intact;
 use std::io::{self, Write};
 
-/// What is said of the organization's name: only its id is hashed and signed.
+/// Printed after the organization's name, because only its id is hashed and signed.
 const UNSIGNED: &str = t!(audit.name_not_signed);
 
-/// Prints what was verified, or the first fault, and with which keys.
+/// Prints a summary or the first fault, and then the keys that were used.
 pub fn print(verification: &Verification, out: &mut dyn Write) -> io::Result<()> {
     if let Some(intact) = &verification.verified {
         summary(intact, &verification.organization_name, out)?;
@@ -64,7 +64,7 @@ fn key(verification: &Verification, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "  {}", t!(audit.compare_key, BOLD, key))
 }
 
-/// "1 event", "1,000,000 events".
+/// Formats a number of events: "1 event", "1,000,000 events".
 fn event_count(count: u64) -> String {
     t!(audit.events, count, number = thousands(count))
 }

@@ -1,24 +1,20 @@
-//! The lines of a file, one at a time, in memory that does not grow with the file.
+//! Reads a file line by line, in bounded memory.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 
-/// The longest line that is read. An event's free text is far shorter.
+/// Far above the size of any event, including its free text.
 const LONGEST: u64 = 64 << 20;
 
 const BUFFER: usize = 1 << 20;
 
-/// Reads lines.
 pub struct Lines {
     from: Box<dyn BufRead>,
     line: Vec<u8>,
 }
 
 impl Lines {
-    /// The lines of a file, or of standard input for `-`.
-    ///
-    /// # Errors
-    /// When it cannot be opened.
+    /// Opens a file, or stdin for `-`.
     pub fn open(file: &str) -> io::Result<Self> {
         let mut from: Box<dyn BufRead> = match file {
             "-" => Box::new(io::stdin().lock()),
@@ -32,10 +28,7 @@ impl Lines {
         Ok(Self { from, line: Vec::new() })
     }
 
-    /// The next line without its newline, or nothing at the end.
-    ///
-    /// # Errors
-    /// When it cannot be read, or is too long.
+    /// Returns the next line without its newline, or `None` at the end. Fails if the line reaches [`MAX_LINE_BYTES`].
     pub fn next(&mut self) -> io::Result<Option<&[u8]>> {
         self.line.clear();
         let read = (&mut *self.from).take(LONGEST).read_until(b'\n', &mut self.line)?;
@@ -46,10 +39,7 @@ impl Lines {
         Ok((read > 0).then_some(line))
     }
 
-    /// All that is left, as one text after a line that was read already.
-    ///
-    /// # Errors
-    /// When it cannot be read, is too long, or is no UTF-8.
+    /// Appends a newline and the rest of the file to `text`. Fails if the rest reaches [`MAX_LINE_BYTES`].
     pub fn rest(&mut self, mut text: String) -> io::Result<String> {
         text.push('\n');
         let read = (&mut *self.from).take(LONGEST).read_to_string(&mut text)?;

@@ -1,5 +1,4 @@
-//! `countersign audit verify EXPORT`: proves that an export is whole, or names the first thing that
-//! is wrong with it. It needs no server.
+//! `countersign audit verify EXPORT`: checks offline that an export is intact, or reports its first fault.
 
 mod human;
 mod lines;
@@ -13,7 +12,7 @@ use lines::Lines;
 use result::Verification;
 use std::io;
 
-/// What the CSV export begins with.
+/// The first bytes of a CSV export.
 const CSV: &[u8] = b"sequence,at,";
 
 /// The arguments of `audit verify`.
@@ -34,16 +33,13 @@ pub struct Args {
     output: Output,
 }
 
-/// Why there is no result: a file, and what is wrong with it.
+/// An input file that can't be read or parsed.
 struct Unreadable {
     file: String,
     why: String,
 }
 
-/// Verifies the export, tells the result, and gives the exit status for it.
-///
-/// # Errors
-/// When the result cannot be written.
+/// Verifies the export, prints the result and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let verification = match verification(args) {
         Ok(verification) => verification,
@@ -74,7 +70,7 @@ fn verification(args: &Args) -> Result<Verification, Unreadable> {
     Ok(Verification::of(&header, &given, result))
 }
 
-/// The header, or in words what the file is instead.
+/// Parses the export's first line. The error message says what the file is instead, such as empty or CSV.
 fn header(first: &[u8]) -> Result<Header, String> {
     Header::read(first).map_err(|bad| {
         if first.is_empty() {
@@ -87,7 +83,6 @@ fn header(first: &[u8]) -> Result<Header, String> {
     })
 }
 
-/// Takes the export line by line.
 fn follow(header: &Header, keys: Keys, noted: Vec<Checkpoint>, lines: &mut Lines) -> io::Result<Result<Intact, Fault>> {
     let mut verifier = match Verifier::new(header, keys, noted) {
         Ok(verifier) => verifier,

@@ -1,26 +1,25 @@
-//! What came of it; also the shape of the JSON.
+//! The result of `audit verify`, which is also its JSON output.
 
 use governance::audit::{Fault, Header, Intact, KeyId, Keys};
 use serde::Serialize;
 
-/// The result of verifying an export.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Verification {
     pub intact: bool,
-    /// As the header calls it; nothing signs a name.
+    /// The name from the export's header. Names aren't signed.
     pub organization_name: String,
-    /// The key that the export says it is signed with,
+    /// The signing key that the export names.
     pub key: KeyId,
-    /// and those that were given; without any, the one that stands in the export was used.
+    /// The keys passed with `--public-key`. If empty, the key embedded in the export was used.
     pub given_keys: Vec<KeyId>,
+    /// A summary of the verified events, if the export is intact.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verified: Option<Intact>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fault: Option<Told>,
 }
 
-/// A fault, and what to look at.
 #[derive(Serialize)]
 pub struct Told {
     #[serde(flatten)]
@@ -29,9 +28,8 @@ pub struct Told {
 }
 
 impl Verification {
-    /// What came of following an export.
     pub fn of(header: &Header, given: &Keys, result: Result<Intact, Fault>) -> Self {
-        // A name from a file must not steer a terminal.
+        // Strip control characters, so a name from the file can't inject terminal escape sequences.
         let organization_name = header.organization_name.chars().filter(|letter| !letter.is_control()).collect();
         let (verified, fault) = match result {
             Ok(intact) => (Some(intact), None),

@@ -1,11 +1,11 @@
-//! Checkpoints from elsewhere: those of an earlier export, or some that were noted.
+//! Reads `--witness` files: checkpoints from an earlier export, or saved from the server.
 
 use super::lines::Lines;
 use governance::audit::{Checkpoint, Header, Line};
 use serde::Deserialize;
 use std::io;
 
-/// A checkpoint as the server shows it, or as it stands in an export.
+/// A checkpoint in JSON: wrapped as in an export line, or bare as the server returns it.
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum Noted {
@@ -13,10 +13,7 @@ enum Noted {
     Bare(Checkpoint),
 }
 
-/// All checkpoints of a file; of an export its head, too.
-///
-/// # Errors
-/// When the file cannot be read, or is neither an export nor JSON of checkpoints.
+/// Reads all checkpoints from an export, including its head, or from a JSON file of checkpoints.
 pub fn checkpoints(file: &str) -> Result<Vec<Checkpoint>, String> {
     let unreadable = |error: io::Error| error.to_string();
     let mut lines = Lines::open(file).map_err(unreadable)?;

@@ -1,4 +1,4 @@
-//! A plan as text: `+` for what comes, `~` for what changes, `-` for what goes.
+//! Prints a plan as text: `+` for additions, `~` for changes and `-` for removals.
 
 use crate::output::{BOLD, DIM, GREEN, RED, YELLOW};
 use anstyle::Style;
@@ -9,7 +9,7 @@ use governance::policy::words::FieldChange;
 use governance::policy_file::{CurrentVersion, Plan, Planned, Verb};
 use std::io::{self, Write};
 
-/// Prints every change, and last how many there are.
+/// Prints every change, followed by the totals.
 pub fn tell(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
     if plan.changes.is_empty() {
         return writeln!(out, "{}", t!(policies.no_changes, GREEN));
@@ -21,7 +21,6 @@ pub fn tell(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "{BOLD}{}{BOLD:#}", summary(plan))
 }
 
-/// Prints what would be wrong with the policies that change.
 pub fn warn(plan: &Plan, err: &mut dyn Write) -> io::Result<()> {
     for PolicyWarning { policy, says, .. } in &plan.warnings {
         writeln!(err, "{YELLOW}{}{YELLOW:#}: {BOLD}{policy}{BOLD:#}: {says}", t!(common.warning))?;
@@ -76,7 +75,7 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
             t!(policies.saved_by, version, name = by, when = at.format("%Y-%m-%d %H:%M UTC"))
         )?;
     }
-    // What changes is told by what differs, what is new by what it says.
+    // Show the changed fields. If there are none, as for a new item, show the description.
     if let (Some(says), []) = (says, fields.as_slice()) {
         writeln!(out, "    {says}")?;
     }
@@ -89,7 +88,7 @@ fn change(planned: &Planned, out: &mut dyn Write) -> io::Result<()> {
     Ok(())
 }
 
-/// What it does to the gates, in the colour of its danger.
+/// Returns the label that says whether a change makes approvals weaker or stronger, coloured by risk.
 const fn effect_label(effect: Change) -> (Style, &'static str) {
     match effect {
         Change::Same => (DIM, t!(policies.same)),
@@ -100,7 +99,7 @@ const fn effect_label(effect: Change) -> (Style, &'static str) {
     }
 }
 
-/// "1 action to create, 1 policy to save, 2 bindings to add."
+/// Formats the totals: "1 action to create, 1 policy to save, 2 bindings to add."
 fn summary(plan: &Plan) -> String {
     let part = |verb: Verb, text: fn(usize) -> String| {
         let count = plan.changes.iter().filter(|planned| planned.change == verb).count();

@@ -1,4 +1,4 @@
-//! The results as text: what failed to standard output, what is wrong with a file to standard error.
+//! Prints test results as text: failed cases to stdout, and file errors and warnings to stderr.
 
 use super::results::{CaseResult, FileResult, Results};
 use crate::Streams;
@@ -7,10 +7,7 @@ use anstyle::Style;
 use governance::cases::Problem;
 use std::io::{self, Write};
 
-/// Prints failures, warnings and errors, and last how many cases passed and failed.
-///
-/// # Errors
-/// When the output cannot be written.
+/// Prints failures, warnings and errors, followed by the totals.
 pub fn print(results: &Results, streams: &mut Streams) -> io::Result<()> {
     for file in &results.files {
         troubles(streams.err, file)?;

@@ -1,5 +1,5 @@
-//! `countersign policy test FILE…`: tests that administrators keep next to their policies, run on
-//! the very code that decides.
+//! `countersign policy test FILE…`: runs the test cases that administrators write for their policies. Uses the same
+//! evaluation code as the server.
 
 mod human;
 mod results;
@@ -21,10 +21,7 @@ pub struct Args {
     output: Output,
 }
 
-/// Runs every case of every file, tells the results, and gives the exit status for them.
-///
-/// # Errors
-/// When the results cannot be written.
+/// Runs every case in every file, prints the results and returns the exit status.
 pub fn run(args: &Args, streams: &mut Streams) -> io::Result<u8> {
     let files = args.files.iter().map(|file| match super::read(file) {
         Ok(text) => FileResult::of(file, governance::cases::run(&text)),

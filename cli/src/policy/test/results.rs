@@ -1,32 +1,29 @@
-//! What came of all files together; also the shape of the JSON.
+//! The results of `policy test`, which are also its JSON output.
 
 use governance::cases::{CaseReport, Problem, Report};
 use serde::Serialize;
 
-/// The results of a run.
 #[derive(Serialize)]
 pub struct Results {
     pub passed: usize,
     pub failed: usize,
-    /// How many files could not be read.
+    /// The number of files that couldn't be read or parsed.
     pub unreadable: usize,
     pub files: Vec<FileResult>,
 }
 
-/// The results of a file.
 #[derive(Serialize)]
 pub struct FileResult {
     pub file: String,
-    /// Why the file could not be opened.
+    /// The I/O error, if the file couldn't be opened.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
-    /// What in the file cannot be accepted. Then no case of it was run.
+    /// Errors in the file's contents. If there are any, none of its cases ran.
     pub problems: Vec<Problem>,
     pub warnings: Vec<Problem>,
     pub cases: Vec<CaseResult>,
 }
 
-/// The result of a case.
 #[derive(Serialize)]
 pub struct CaseResult {
     pub passed: bool,
@@ -35,7 +32,6 @@ pub struct CaseResult {
 }
 
 impl FileResult {
-    /// What came of running a file.
     pub fn of(file: &str, ran: Result<Report, Vec<Problem>>) -> Self {
         let (report, problems) = match ran {
             Ok(report) => (report, Vec::new()),
@@ -46,7 +42,7 @@ impl FileResult {
         Self { file: super::super::name(file), error: None, problems, warnings: report.warnings, cases }
     }
 
-    /// A file that could not be opened.
+    /// Creates the result for a file that couldn't be opened.
     pub fn unreadable(file: &str, error: String) -> Self {
         Self { error: Some(error), ..Self::of(file, Ok(Report::default())) }
     }
@@ -57,7 +53,6 @@ impl FileResult {
 }
 
 impl Results {
-    /// The results of these files.
     pub fn of(files: Vec<FileResult>) -> Self {
         let cases = || files.iter().flat_map(|file| &file.cases);
         Self {
@@ -68,7 +63,7 @@ impl Results {
         }
     }
 
-    /// 0 when all passed, 1 when some failed, 2 when a file could not be read.
+    /// Returns 0 if all cases passed, 1 if any failed, and 2 if a file couldn't be read.
     pub fn exit_status(&self) -> u8 {
         match (self.unreadable, self.failed) {
             (0, 0) => 0,

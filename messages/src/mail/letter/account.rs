@@ -1,4 +1,4 @@
-//! Letters about someone's account. They belong to no organization, and some have a link that works once.
+//! Emails about a user's account. They don't belong to an organization, and some contain a single-use link.
 
 use super::Letter;
 use super::sheet::{LINE, Sheet};
@@ -9,49 +9,50 @@ use governance::visible::one_line;
 use governance::zone::Tz;
 use std::net::IpAddr;
 
-/// What happened to an account, or is needed for it.
+/// The data for an email about an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AccountNews {
-    /// The link with which the reader chooses a new password.
+    /// A link for choosing a new password.
     PasswordReset {
         url: String,
     },
-    /// Someone wanted to reset the password, but the reader logs in with a provider and has none.
+    /// Someone requested a password reset, but the recipient logs in with a provider and has no password.
     NoPassword {
         provider: String,
     },
     PasswordChanged,
-    /// The link by which the reader shows that they get what is sent to the address.
+    /// A link for verifying the email address.
     VerifyAddress {
         url: String,
     },
-    /// Someone entered the address in their account, but another one has it.
+    /// Someone tried to add this email address to their account, but another account already uses it.
     AddressTaken,
-    /// The account has another address now. The letter goes to the old one.
+    /// The account's email address changed. Sent to the old address.
     AddressChanged {
         to: String,
     },
-    /// Someone logged in with a browser that they hadn't used before.
+    /// Someone logged in from a new browser.
     NewLogin {
-        /// The browser, in words.
+        /// The browser's display name.
         browser: String,
         address: IpAddr,
         at: Timestamp,
     },
-    /// The reader's passkeys, authenticator apps or recovery codes changed, one of the codes was used, or a code was wrong.
+    /// The recipient's passkeys, authenticator apps or recovery codes changed, a recovery code was used, or a wrong
+    /// code was entered.
     SecondFactor {
-        /// "Second factor added".
+        /// The email's title: "Second factor added".
         title: String,
-        /// What someone did: "added the passkey Laptop".
+        /// A phrase that describes the event: "added the passkey Laptop".
         did: String,
         at: Timestamp,
     },
-    /// An account at a provider was linked to the reader's login.
+    /// A provider account was linked to the recipient's login.
     ProviderLinked {
         provider: String,
         at: Timestamp,
     },
-    /// The link by which the reader joins an organization.
+    /// A link for joining an organization.
     Invitation {
         organization: String,
         by: Option<String>,
@@ -59,8 +60,7 @@ pub enum AccountNews {
     },
 }
 
-/// Composes a letter about an account. `public_url` is the address at which people reach this server, without a slash at the
-/// end.
+/// Renders an account email. `public_url` is the server's public URL, without a trailing slash.
 pub fn account_letter(news: &AccountNews, public_url: &str) -> Letter {
     let sheet = sheet(news, public_url);
     Letter {
@@ -197,8 +197,8 @@ fn sheet(news: &AccountNews, public_url: &str) -> Sheet {
     }
 }
 
-/// Why a letter comes to someone who forgot their password.
+/// The footer for emails that follow a password reset request.
 const FORGOTTEN: &str = t!(account_email.forgot_footer);
 
-/// Why a letter comes to an address that someone wants to have.
+/// The footer for emails to an address that someone entered in their account.
 const ENTERED: &str = t!(account_email.entered_footer);

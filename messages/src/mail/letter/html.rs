@@ -1,5 +1,5 @@
-//! A letter as HTML: a table in a table and inline styles, since mail programs know little else. Dark colours are in
-//! the one style sheet that there is, which those who don't know it leave out.
+//! Renders an email as HTML. Uses nested tables and inline styles, because mail clients support little else. The only
+//! style sheet holds the dark mode colours, so clients without style sheet support can ignore it.
 
 use super::sheet::{Item, PRODUCT, REASON, Sheet};
 
@@ -23,7 +23,6 @@ const HEAD: &str = r#"<!doctype html>
 </style></head>
 "#;
 
-/// The whole letter.
 pub(super) fn render(sheet: &Sheet) -> String {
     let mut body = String::new();
     let mut push = |html: String| body.push_str(&html);
@@ -74,7 +73,7 @@ fn settings(label: &str, url: &str) -> String {
     format!(" <a href=\"{}\" style=\"color:#5b6470\">{}</a>", escaped(url), escaped(label))
 }
 
-/// What lists of mails show beside the subject, which says nothing of what happened. The letter itself shows it below.
+/// Renders the hidden preview text that inboxes show next to the subject, because the subject omits the event.
 fn preview(sheet: &Sheet) -> String {
     let reason = sheet.facts.iter().find(|(label, _)| *label == REASON).map(|(_, reason)| reason.as_str());
     let quote = sheet.quote.as_deref().or(reason).unwrap_or_default().lines().next().unwrap_or_default();
@@ -125,7 +124,7 @@ fn button(label: &str, url: &str) -> String {
     )
 }
 
-/// As text, or within quotation marks.
+/// Escapes text for use in HTML content or a quoted attribute.
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;").replace('\'', "&#39;")
 }

@@ -1,8 +1,8 @@
-//! Letters: what somebody reads in their mail.
+//! Renders emails.
 //!
-//! A letter is first a [`Sheet`], which says what stands in it, and then text and HTML, which say the same. Everything
-//! that people wrote is escaped in HTML and kept to one line in the subject, so that no letter has a header or a
-//! link that somebody slipped in. Nothing is loaded from elsewhere.
+//! Each email is first built as an [`EmailLayout`], and then rendered as text and as HTML with the same content. User
+//! input is escaped in HTML and reduced to one line in the subject, so no one can inject a header or a link. Emails
+//! load no remote content.
 
 mod account;
 mod html;
@@ -23,87 +23,86 @@ use uuid::Uuid;
 
 pub use account::{AccountNews, account_letter};
 
-/// What a letter is composed with.
+/// The recipient, organization and time that an email is rendered for.
 #[derive(Clone, Copy, Debug)]
 pub struct Post<'a> {
     pub organization: &'a OrganizationRef,
     pub member: MemberId,
-    /// The time zone of the organization.
+    /// The organization's time zone.
     pub zone: Tz,
-    /// The address at which people reach this server, without a slash at the end.
+    /// The server's public URL, without a trailing slash.
     pub public_url: &'a str,
     pub now: Timestamp,
 }
 
 impl Post<'_> {
-    /// Where the reader chooses what they are told.
+    /// Returns the URL of the recipient's notification settings.
     pub fn preferences(&self) -> String {
         format!("{}/account#notifications", self.public_url)
     }
 }
 
-/// A notification as mail tells of it.
+/// The data for an email about one notification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct News {
     pub kind: NotificationKind,
-    /// Whether nothing is expected of the reader any more.
+    /// Whether the recipient no longer needs to act.
     pub handled: bool,
-    /// What became of the request by what is told, to follow its number: "was approved".
+    /// The state change that the notification reports, as a phrase after the request's number: "was approved".
     pub fate: Option<&'static str>,
-    /// The number of the newest request that supersedes it, if one does.
+    /// The number of the newest request that supersedes this request, if any.
     pub superseded_by: Option<u64>,
-    /// "El requested your approval", "Approved by Bo. No action needed".
+    /// The notification's text: "El requested your approval", "Approved by Bo. No action needed".
     pub sentence: String,
-    /// Why the reader gets it: "You can approve this: Deploys needs 1 more from SRE". `None` where the sentence says it.
+    /// Explains why the recipient gets the email: "You can approve this: Deploys needs 1 more from SRE". `None` if
+    /// `sentence` already does.
     pub why: Option<String>,
-    /// What was written or reported with it, as it is quoted: a comment, the detail of a result.
+    /// Text to quote, such as a comment or a result's detail.
     pub text: Option<String>,
-    /// The request as it is now.
+    /// The request's current state.
     pub request: Brief,
 }
 
-/// An alert as mail tells of it.
+/// The data for an email about an alert.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AlertNews {
     pub event: EventView,
-    /// The break-glass session that it belongs to.
+    /// The break-glass session that the event belongs to.
     pub session: Option<SessionBrief>,
-    /// The request for which approvals were bypassed, where it tells of that.
+    /// The request whose approvals were bypassed, if the alert is about a bypass.
     pub bypassed: Option<Box<Brief>>,
 }
 
-/// What a letter tells.
+/// The data for any email to a member of an organization.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Tidings {
     News(News),
-    /// More than a few at once, the oldest first.
+    /// Several notifications in one email, oldest first.
     Digest(Vec<News>),
     Alert(AlertNews),
-    /// That mail arrives.
+    /// A test that checks whether email arrives.
     Test,
 }
 
-/// A letter, but for its addresses.
+/// A rendered email, without its sender and recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Letter {
-    /// One line.
+    /// Always a single line.
     pub subject: String,
     pub text: String,
     pub html: String,
-    /// Letters with the same belong together: all about one request, or one break-glass session, to one member. Safe to
-    /// stand in a message's id.
+    /// A key that groups one member's emails about the same request or break-glass session. Safe to use in a
+    /// `Message-ID`.
     pub thread: Option<String>,
-    /// Where the reader chooses not to be told; `None` for what cannot be switched off.
+    /// The URL for turning these emails off. `None` if they can't be turned off.
     pub unsubscribe: Option<String>,
 }
 
-/// The longest subject, in characters.
 const SUBJECT_MOST: usize = 180;
 
-/// What stands above everything about break-glass.
+/// The banner at the top of every email about break-glass.
 const BREAK_GLASS: &str = t!(email.break_glass_banner);
 
-/// Composes a letter.
 pub fn letter(tidings: &Tidings, post: &Post<'_>) -> Letter {
     let sheet = Sheet::of(tidings, post);
     let thread = |about: &str, id: Uuid| format!("{about}.{}.{}", id.simple(), post.member.0.simple());
@@ -120,9 +119,9 @@ pub fn letter(tidings: &Tidings, post: &Post<'_>) -> Letter {
     }
 }
 
-/// What a letter is about, on one line: a line break would begin another header. It's short, so that a phone shows all of
-/// it. Mail programs show letters together only if they have the same subject, so that of a request says nothing of what
-/// happened: the letter begins with that.
+/// Returns the subject, short enough for a phone. It's a single line, because a line break would start another header.
+/// Mail clients only thread emails with equal subjects, so a request's subject omits the event, and the body starts
+/// with it.
 fn subject(tidings: &Tidings) -> String {
     let (about, number) = match tidings {
         Tidings::News(news) => (news.request.headline(), format!(" (#{})", news.request.number)),
@@ -137,7 +136,7 @@ fn subject(tidings: &Tidings) -> String {
     format!("{about}{number}")
 }
 
-/// What a digest tells, counted.
+/// Returns a digest's title, which counts the waiting requests and the other updates.
 fn together(all: &[News]) -> String {
     let waiting = all.iter().filter(|news| waits(news)).count();
     let superseded = all.iter().filter(|news| waits(news) && news.superseded_by.is_some()).count();
@@ -152,17 +151,15 @@ fn together(all: &[News]) -> String {
     }
 }
 
-/// What an alert tells of, in a few words.
 fn happening(event: &EventView) -> &'static str {
     event.kind.map_or(t!(brief.unreadable_event), EventKind::title)
 }
 
-/// Whether it tells of a delegation, which is no danger.
+/// Returns whether the event is about a delegation. Those alerts get no warning banner.
 fn is_of_delegation(event: &EventView) -> bool {
     event.kind.is_some_and(EventKind::is_of_delegation)
 }
 
-/// What to call an alert.
 fn alert_word(event: &EventView) -> &'static str {
     if event.session.is_some() { BREAK_GLASS } else { t!(email.alert_banner) }
 }
@@ -171,19 +168,19 @@ fn requests_wait(count: usize) -> String {
     t!(email.digest_waiting, count)
 }
 
-/// Whether the reader is still waited for.
 fn waits(news: &News) -> bool {
     news.kind == NotificationKind::Waiting && !news.handled
 }
 
-/// What the letter tells of, after the request's number: "#42 needs your approval, superseded by #60".
+/// Returns a notification's title: "#42 needs your approval, superseded by #60".
 fn title(news: &News) -> String {
     let newer = news.superseded_by.filter(|_| waits(news));
     let newer = newer.map(|newer| t!(email.superseded_by, number = newer)).unwrap_or_default();
     format!("#{} {}{newer}", news.request.number, happened(news))
 }
 
-/// What happened, to follow the request's number: what the letter tells of, and not what came of it since.
+/// Returns the phrase after the request's number. It describes the notification's event, not later changes to the
+/// request.
 fn happened(news: &News) -> &'static str {
     if let Some(fate) = news.fate {
         return fate;

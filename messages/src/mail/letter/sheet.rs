@@ -1,4 +1,4 @@
-//! What stands in a letter, whatever its form.
+//! Builds an email's content, independent of its rendering as text or HTML.
 
 use super::{AlertNews, BREAK_GLASS, News, Post, Tidings, alert_word, happening, is_of_delegation, title, together};
 use crate::brief::{Brief, PayloadBrief, instant_in_words};
@@ -8,64 +8,60 @@ use governance::event::written;
 use governance::request::StateName;
 use governance::visible::{one_line, shown};
 
-/// Who writes what belongs to no organization.
+/// The sender's name for emails that don't belong to an organization.
 pub(super) const PRODUCT: &str = "Countersign";
 
-/// How much of a reason, a comment or a justification is quoted, in characters: the page shows the whole.
+/// The limit for quoted reasons and comments. The linked page shows the full text.
 const QUOTED: usize = 1_500;
 
-/// How many requests a digest lists.
 const LISTED: usize = 40;
 
-/// How much of a reason stands in a digest, in characters.
+/// The limit for a reason or comment in a digest.
 const GLIMPSED: usize = 140;
 
-/// The longest line of a list or a fact, in characters.
+/// The limit for a list line or a detail value.
 pub(super) const LINE: usize = 300;
 
-/// How many changes of policies are told.
 const CHANGES: usize = 10;
 
-/// The label of why a request was opened.
 pub(super) const REASON: &str = t!(email.reason);
 
-/// A letter without form.
+/// An email's content, ready to render as text or HTML.
 pub(super) struct Sheet {
-    /// The organization, if it belongs to one.
+    /// The organization's name, if the email belongs to one.
     pub(super) from: Option<String>,
-    /// A word above everything, for what must not be taken for something usual.
+    /// A warning banner at the top, for emails that must not look routine.
     pub(super) hazard: Option<&'static str>,
-    /// What it is about.
     pub(super) title: String,
-    /// What happened, as a sentence.
+    /// A sentence that describes the event.
     pub(super) says: String,
-    /// What the reader has to do with it.
+    /// Explains how the event concerns the recipient.
     pub(super) why: Option<String>,
-    /// What somebody wrote.
+    /// Text that a user wrote, such as a comment.
     pub(super) quote: Option<String>,
+    /// Label and value pairs, shown as a table.
     pub(super) facts: Vec<(&'static str, String)>,
-    /// The lines of a digest.
+    /// The entries of a digest.
     pub(super) items: Vec<Item>,
-    /// How many lines are left out.
+    /// The number of digest entries that were left out.
     pub(super) more: usize,
-    /// Where to go: the words, and the address.
+    /// The label and URL of the main link.
     pub(super) link: (&'static str, String),
-    /// Why the reader gets it, and what it can't do.
+    /// Explains why the recipient gets the email, and that it can't be used to decide.
     pub(super) because: String,
-    /// Where they choose what they are told: the words, and the address.
+    /// The label and URL of the notification settings.
     pub(super) settings: Option<(&'static str, String)>,
 }
 
-/// A request in a digest.
 pub(super) struct Item {
     pub(super) title: String,
     pub(super) says: String,
-    /// What there is to know of it, a line each.
+    /// Details about the request, one per line.
     pub(super) lines: Vec<String>,
     pub(super) url: String,
 }
 
-/// No decision is made by mail.
+/// The footer sentence that says that requests can't be decided by email.
 const NO_DECISION: &str = t!(email.no_decision);
 
 impl Sheet {
@@ -134,7 +130,7 @@ impl Sheet {
         let about = (event.request.is_some() || session.is_none()).then(|| (t!(brief.about), event.subject.clone()));
         let when = (t!(email.when), instant_in_words(event.at, post.zone));
         let of_session = session.iter().flat_map(|session| session.facts(post.zone));
-        // A request and the session under which it was let through each have their own.
+        // A bypassed request and its session each have their own reason.
         let text = event.text.as_deref().and_then(|text| quoted(&written(event.kind, text)));
         let (quote, of_request, why) = match bypassed {
             Some(request) => (None, quoted(&request.reason), text),
@@ -162,7 +158,8 @@ impl Sheet {
     }
 }
 
-/// Why, what changes and what is still needed, then who, what, where and until when.
+/// Returns a request's details: reason, changes, missing approvals, approvers, requester, action, target, risk and time
+/// left.
 fn facts(request: &Brief, post: &Post<'_>) -> Vec<(&'static str, String)> {
     let missing = (!request.missing.is_empty()).then(|| Need::in_words(&request.missing).join(" · "));
     let approved = (!request.approved_by.is_empty()).then(|| request.approved_by.join(", "));
@@ -181,7 +178,7 @@ fn facts(request: &Brief, post: &Post<'_>) -> Vec<(&'static str, String)> {
     facts.into_iter().flatten().collect()
 }
 
-/// What is asked for besides: the session, or the changes, a line each.
+/// Returns the label and text for a requested session, or for a list of changes with one per line.
 fn payload(payload: &PayloadBrief) -> (&'static str, String) {
     match payload {
         PayloadBrief::Session(session) => (t!(brief.session), one_line(&session.in_words(), 2 * LINE)),
@@ -197,14 +194,14 @@ fn payload(payload: &PayloadBrief) -> (&'static str, String) {
     }
 }
 
-/// A fact on one line of bounded length, but for reasons, which are quoted.
+/// Shortens a detail to one line. Reasons are left as they are, because they're already formatted as quotes.
 fn short((label, fact): (&'static str, String)) -> (&'static str, String) {
     let is_reason = [t!(email.request_reason), t!(email.session_reason)].contains(&label);
     if is_reason { (label, fact) } else { (label, one_line(&fact, LINE)) }
 }
 
-/// What a digest tells of a request besides: why the reader hears of it, what was said of its end or the reason that it
-/// was asked with, the session or the changes that it asks for, how risky it is, and how long there is.
+/// Returns the lines of a digest entry: the explanation, a comment, the payload summary, the reason, the risk and the
+/// time left.
 fn glimpse(news: &News, post: &Post<'_>) -> Vec<String> {
     let request = &news.request;
     let begins = |label: &str, text: &str| {
@@ -224,12 +221,12 @@ fn glimpse(news: &News, post: &Post<'_>) -> Vec<String> {
     why.chain(said).chain(payload).chain(begins(REASON, &request.reason)).chain([risk]).collect()
 }
 
-/// Why it was rejected, where it was.
+/// Returns the reviewer's comment if the request was rejected.
 fn rejection(request: &Brief) -> Option<String> {
     Some(&request.rejection).filter(|_| request.state == StateName::Rejected).and_then(|text| quoted(text))
 }
 
-/// With a capital and a full stop.
+/// Capitalizes the text, and adds a full stop if needed.
 fn sentence(text: &str) -> String {
     let text = one_line(text, QUOTED);
     let mut chars = text.chars();
@@ -238,7 +235,7 @@ fn sentence(text: &str) -> String {
     format!("{first}{}{stop}", chars.as_str())
 }
 
-/// The beginning of what somebody wrote; `None` where it is empty.
+/// Truncates user text for quoting. Returns `None` if it's blank.
 fn quoted(text: &str) -> Option<String> {
     let lines = text.lines().map(kept_line);
     let text = lines.take(40).collect::<Vec<_>>().join("\n");
@@ -246,7 +243,7 @@ fn quoted(text: &str) -> Option<String> {
     Some(cut.unwrap_or(text)).filter(|text| !text.trim().is_empty())
 }
 
-/// A line of a text with its indentation, which code needs.
+/// Sanitizes a line but keeps its indentation, which quoted code needs.
 fn kept_line(line: &str) -> String {
     shown(line).trim_end().to_owned()
 }

@@ -1,8 +1,8 @@
-//! A letter as plain text.
+//! Renders an email as plain text.
 
 use super::sheet::{Item, PRODUCT, Sheet};
 
-/// The whole letter, its lines ended by `\n`.
+/// Renders the email with `\n` line endings.
 pub(super) fn render(sheet: &Sheet) -> String {
     let mut parts = Vec::new();
     if let Some(hazard) = sheet.hazard {

@@ -1,10 +1,10 @@
-//! What Slack's answers mean, which are one word each.
+//! Interprets Slack's responses, whose body is a single error code.
 
 use super::super::attempts::Outcome;
 use governance::Timestamp;
 
-/// What an answer means: as for any other receiver, but that Slack says in its own way that the address is no more.
-/// Then the webhook is disabled.
+/// Classifies a response like any other receiver's, except that 403 and 404 also mean that the URL is gone, which
+/// disables the webhook.
 pub fn answer(status: u16, retry_after: Option<&str>, body: &[u8], now: Timestamp) -> Outcome {
     let word = word(body);
     let told = || word.map(|word| format!(" ({word})")).unwrap_or_default();
@@ -18,14 +18,14 @@ pub fn answer(status: u16, retry_after: Option<&str>, body: &[u8], now: Timestam
     }
 }
 
-/// The word in an answer, if it is one.
+/// Returns the body if it looks like a Slack error code.
 fn word(body: &[u8]) -> Option<&str> {
     let word = std::str::from_utf8(body).ok()?.trim();
     let plain = |byte: u8| byte.is_ascii_lowercase() || byte == b'_';
     (!word.is_empty() && word.len() <= 40 && word.bytes().all(plain)).then_some(word)
 }
 
-/// What a word means (Slack, "Sending messages using incoming webhooks").
+/// Explains an error code (see Slack's "Sending messages using incoming webhooks").
 fn because(word: &str) -> Option<&'static str> {
     Some(match word {
         "no_service" | "no_service_id" | "invalid_token" => t!(webhooks.slack_webhook_removed),

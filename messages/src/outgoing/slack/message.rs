@@ -1,4 +1,4 @@
-//! The messages.
+//! Builds the Slack messages for events and test deliveries.
 
 use super::super::Chat;
 use super::super::cloud_event::page;
@@ -15,27 +15,26 @@ use governance::wire::events::EventView;
 use governance::zone::Tz;
 use serde_json::{Value, json};
 
-/// Slack's limits, in characters (Block Kit reference): a header, a section, a field of it.
+/// Slack's limits for a header, a section and a section field (Block Kit reference).
 const HEADER: usize = 150;
 const SECTION: usize = 3_000;
 const FIELD: usize = 2_000;
 
-/// How much is said without blocks: in notifications, and where blocks are not read (Mattermost).
+/// The limit for the fallback text, which notifications and Mattermost show instead of blocks.
 const PLAIN: usize = 500;
 
-/// How much of a reason or a comment is quoted: the page shows the whole.
+/// The limit for quoted reasons and comments. The linked page shows the full text.
 const QUOTED: usize = 600;
 
-/// How many changes are told, and how much of each.
 const CHANGES: usize = 8;
 const CHANGE: usize = 300;
 
-/// The longest line of what is missing for a policy, in characters.
+/// The limit for the line that lists one policy's missing approvals.
 const NEED: usize = 600;
 
-/// The message that tells a channel of an event; `request` and `session` are those that it belongs to, as they are now,
-/// but that a request's `rejection` is empty for a channel that does not hear of rejections: the review quotes it then.
-/// `public_url` has no slash at its end. `chat` is the program that reads it.
+/// Builds the message for an event. `request` and `session` are the current state of the event's request and session.
+/// If the channel doesn't subscribe to rejections, pass an empty `rejection_comment`, so that the review's message
+/// quotes it instead. `public_url` has no trailing slash.
 pub fn message(
     event: &EventView,
     request: Option<&Brief>,
@@ -71,7 +70,7 @@ pub fn message(
     posted(chat, &plain, link.as_deref(), blocks)
 }
 
-/// The message of a test.
+/// Builds the message for a test delivery.
 pub fn test_message(webhook: &str, organization: &OrganizationRef, public_url: &str, chat: Chat) -> Value {
     let text = line(&t!(chat.test_text, organization = organization.name, webhook), PLAIN);
     let link = link(t!(brief.open_product), public_url);
@@ -79,10 +78,10 @@ pub fn test_message(webhook: &str, organization: &OrganizationRef, public_url: &
     posted(chat, &text, Some(&link), blocks)
 }
 
-/// What it is about, in a line that tells it from all others: "#42 needs approval: Deploy api / production".
+/// Returns a title that identifies the event and its subject: "#42 needs approval: Deploy api / production".
 fn title(event: &EventView, request: Option<&Brief>, session: Option<&SessionBrief>, zone: Tz) -> String {
     let Some(kind) = event.kind else { return t!(chat.unreadable_event, subject = event.subject) };
-    // Whoever reads nothing else must not take it for something usual.
+    // Break-glass must stand out, even to someone who only reads the title.
     let asked = request.is_some_and(Brief::asks_for_session);
     let hazard = if event.session.is_some() || asked { t!(chat.break_glass_prefix) } else { "" };
     let Some(request) = request else {
@@ -112,8 +111,8 @@ fn title(event: &EventView, request: Option<&Brief>, session: Option<&SessionBri
     format!("{hazard}#{} {did}: {}", request.number, request.headline())
 }
 
-/// What somebody wrote or reported with it, but for the reason of a request, which stands below it anyway, and for why
-/// somebody rejected one, which the message of its rejection quotes.
+/// Returns the comment or result detail to quote. Omits a request's reason, which has its own block, and a rejecting
+/// review's comment, which the rejection's message quotes.
 fn said(event: &EventView, request: Option<&Brief>) -> Option<String> {
     let text = event.text.as_deref().map(|text| written(event.kind, text));
     match (event.kind, request) {
@@ -126,7 +125,7 @@ fn said(event: &EventView, request: Option<&Brief>) -> Option<String> {
     }
 }
 
-/// Who did what.
+/// Returns a sentence with the actor and their action.
 fn says(event: &EventView) -> String {
     let who = line(&event.who(), 200);
     let by = match &event.token {
@@ -136,7 +135,7 @@ fn says(event: &EventView) -> String {
     format!("{by} {}", fitted(&event.sentence, SECTION - 500))
 }
 
-/// What is said beside the title where blocks are not shown.
+/// Returns the text after the title in the fallback line.
 fn in_short(event: &EventView, request: Option<&Brief>, said: Option<&str>) -> String {
     match (event.kind, request) {
         (Some(EventKind::RequestOpened), Some(request)) => {
@@ -163,14 +162,14 @@ fn in_short(event: &EventView, request: Option<&Brief>, said: Option<&str>) -> S
         (Some(EventKind::RequestApproved), Some(request)) if !request.approved_by.is_empty() => {
             t!(chat.short_approved, approvers = request.approved_by.join(", "))
         }
-        // The title says who did what.
+        // The title already names the reviewer and the verdict.
         (Some(EventKind::RequestReviewed), Some(_)) => said.unwrap_or_default().to_owned(),
         (_, None) if event.session.is_some() => said.unwrap_or_default().to_owned(),
         _ => [Some(event.headline().as_str()), said].into_iter().flatten().collect::<Vec<_>>().join(": "),
     }
 }
 
-/// What is posted: a line with its link, and blocks where the program reads them.
+/// Builds the JSON body: the fallback line with its link, plus the blocks except for Rocket.Chat.
 fn posted(chat: Chat, line: &str, link: Option<&str>, blocks: Vec<Value>) -> Value {
     let with_link = |line: &str| link.map_or_else(|| line.to_owned(), |link| format!("{line} {link}"));
     match chat {
@@ -194,7 +193,7 @@ fn of_request(request: &Brief) -> Value {
     fields(each.into_iter().chain(session).chain(approved))
 }
 
-/// The changes that are asked for.
+/// Builds the section that lists the requested changes.
 fn changes(request: &Brief) -> Option<Value> {
     let Some(PayloadBrief::Changes(lines) | PayloadBrief::Difference(lines)) = &request.payload else { return None };
     let more = lines.len().saturating_sub(CHANGES);
@@ -203,7 +202,7 @@ fn changes(request: &Brief) -> Option<Value> {
     Some(section(&t!(chat.changes, changes = told)))
 }
 
-/// A list, of lines of at most so many characters.
+/// Formats a bullet list, and truncates each line to `max_chars`.
 fn listed(lines: impl Iterator<Item = String>, most: usize) -> String {
     lines.map(|each| format!("• {}", line(&each, most))).collect::<Vec<_>>().join("\n")
 }
@@ -217,7 +216,7 @@ fn field(label: &str, text: &str) -> String {
     format!("*{label}*\n{}", line(text, FIELD - 50))
 }
 
-/// Where it comes from, when it happened, and how long there is.
+/// Builds the footer with the organization, the event's time and the request's deadline.
 fn context(at: Timestamp, request: Option<&Brief>, organization: &OrganizationRef, zone: Tz) -> Value {
     let mut says = vec![line(&organization.name, 200), instant_in_words(at, zone)];
     if let Some(ends) = request.and_then(|request| request.ends_at) {
@@ -226,13 +225,13 @@ fn context(at: Timestamp, request: Option<&Brief>, organization: &OrganizationRe
     json!({ "type": "context", "elements": [{ "type": "mrkdwn", "text": says.join("  ·  ") }] })
 }
 
-/// Plain text is not escaped: it has no markup, and shows what it is.
+/// Builds a header block. Its text is plain, so it needs no escaping.
 fn header(text: &str) -> Value {
     json!({ "type": "header", "text": { "type": "plain_text", "text": one_line(text, HEADER) } })
 }
 
-/// What somebody wrote, below its label. Slack has no escape for the marks of its formatting: a text with any is no quotation
-/// but plain, which shows every character.
+/// Builds the blocks that quote user text below a label. Slack can't escape formatting characters, so text that
+/// contains any is sent as plain text instead of a quote.
 fn quoted(label: Option<&str>, text: &str) -> Vec<Value> {
     let marked = quote(text, QUOTED);
     if !marked.contains(LOOKALIKES) {
@@ -240,7 +239,7 @@ fn quoted(label: Option<&str>, text: &str) -> Vec<Value> {
         return vec![section(&format!("{label}{marked}"))];
     }
     let lines: Vec<_> = text.trim_start_matches('\n').lines().take(QUOTED_LINES).map(shown).collect();
-    // Slack reads no mentions in plain text. A space without width makes sure of it.
+    // Slack doesn't parse mentions in plain text. The zero-width space is a second safeguard.
     let plain = cut(&lines.join("\n"), QUOTED).replace("<!", "<\u{200b}!").replace("<@", "<\u{200b}@");
     let plain = json!({ "type": "section", "text": { "type": "plain_text", "text": plain, "emoji": false } });
     label.map(section).into_iter().chain([plain]).collect()
@@ -250,8 +249,8 @@ fn section(mrkdwn: &str) -> Value {
     json!({ "type": "section", "text": { "type": "mrkdwn", "text": mrkdwn } })
 }
 
-/// A link, as Slack and Mattermost write them. Slack may warn of a button, even of one with an address, whose app takes no
-/// interactions.
+/// Formats a link for Slack and Mattermost. Avoids buttons, because Slack can show a warning on any button if the app
+/// doesn't handle interactions.
 fn link(words: &str, url: &str) -> String {
     format!("<{}|{words}>", url.replace('&', "&amp;").replace('<', "%3C").replace('>', "%3E").replace('|', "%7C"))
 }

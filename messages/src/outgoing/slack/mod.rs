@@ -1,8 +1,8 @@
-//! What leaves for chat: a message for an incoming webhook of Slack, as Block Kit, and as one line with a link for
-//! notifications and for Mattermost, which reads no blocks. Rocket.Chat gets that line alone, without Slack's escapes.
+//! Messages for Slack incoming webhooks. Each has Block Kit blocks, plus a one-line fallback with a link for
+//! notifications and for Mattermost, which ignores blocks. Rocket.Chat gets only that line, without Slack's escapes.
 //!
-//! An incoming webhook can't change what it posted, so what becomes of a request is a message of its own, which
-//! names the request by its number. The address is the secret: there is no signature.
+//! An incoming webhook can't edit its posts, so each update to a request is a new message with the request's number.
+//! The URL is the secret, so messages aren't signed.
 
 mod answers;
 mod message;
@@ -12,8 +12,7 @@ mod text;
 pub use answers::answer;
 pub use message::{message, test_message};
 
-/// The events that a channel hears of, unless somebody chooses otherwise: requests that wait, what is decided about
-/// them, what fails, and break-glass.
+/// The default events for a channel: pending requests, decisions, failures and break-glass.
 pub const DEFAULT_EVENTS: [&str; 11] = [
     "request.opened",
     "request.approved",

@@ -1,7 +1,7 @@
-//! Text as Rocket.Chat takes it: of a message for Slack it shows the text alone, and escapes as they stand.
+//! Adapts text for Rocket.Chat, which shows only a Slack message's fallback text, with escapes left as they are.
 
-/// A line that was [fitted](super::text::fitted) for Slack, without its escapes. A zero-width space stands where Rocket.Chat
-/// would find a link (`<address|words>`), a time (`<t:0>`) or something hidden (`||words||`).
+/// Removes Slack's escapes from an [escaped](super::text::escape) line. Inserts a zero-width space wherever Rocket.Chat
+/// would parse a link (`<url|label>`), a time (`<t:0>`) or a spoiler (`||text||`).
 pub(super) fn unescaped(line: &str) -> String {
     let text = line.replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
     let mut found = String::new();

@@ -1,13 +1,14 @@
-//! Text as Slack takes it: escaped, without mentions, and never longer than it allows.
+//! Escapes and truncates text for Slack, and disables mentions in it.
 
 use governance::visible::honest;
 
-/// Escapes a text for Slack (`&`, `<` and `>`, which begin links and mentions) and cuts it to at most so many
-/// characters as Slack counts them, after escaping. A cut text ends in an ellipsis. Control characters become spaces,
-/// but for line breaks; what deceives goes. Where Mattermost and Rocket.Chat would make a link of a text and an
-/// address (`[text](address)`), a zero-width space stands between the two. What would be bold, italic, struck out or code
-/// is shown as it was typed ([`unmarked`]), so that nothing that somebody wrote looks like a label of ours; in an address,
-/// which must lead where it led, it is percent-encoded.
+/// Escapes text for Slack, and truncates the result to `max_chars` with an ellipsis.
+///
+/// - `&`, `<` and `>` are escaped, because they start links and mentions.
+/// - Control characters other than line breaks become spaces, and deceptive invisible characters are removed.
+/// - A zero-width space breaks up `[text](url)`, which Mattermost and Rocket.Chat would show as a link.
+/// - Formatting characters are replaced ([`to_lookalike`]), so user text can't imitate Countersign's labels. In URLs
+///   they're percent-encoded instead, so the link still works.
 pub(super) fn fitted(text: &str, most: usize) -> String {
     let mut found = String::new();
     let (mut length, mut cut_at) = (0, 0);
@@ -25,7 +26,7 @@ pub(super) fn fitted(text: &str, most: usize) -> String {
             '&' => "&amp;".to_owned(),
             '<' => "&lt;".to_owned(),
             '>' => "&gt;".to_owned(),
-            // Mattermost would call everyone at `@channel`, whoever wrote it.
+            // Mattermost would notify everyone for `@channel`, regardless of the author.
             '@' if !before.is_alphanumeric() => "@\u{200b}".to_owned(),
             '(' | '[' | ':' if before == ']' => format!("\u{200b}{c}"),
             c => unmarked(c, before, after).to_string(),
@@ -38,7 +39,7 @@ pub(super) fn fitted(text: &str, most: usize) -> String {
         }
         found.push_str(&piece);
         if length < most {
-            // Up to here there is room for the ellipsis.
+            // The last position that leaves room for the ellipsis.
             cut_at = found.len();
         }
         before = c;
@@ -46,15 +47,13 @@ pub(super) fn fitted(text: &str, most: usize) -> String {
     found
 }
 
-/// What stands for `*`, `~`, `` ` `` and `_`.
+/// The replacements for `*`, `~`, `` ` `` and `_`.
 pub(super) const LOOKALIKES: [char; 4] = ['\u{2217}', '\u{223c}', '\u{2cb}', '\u{2cd}'];
 
-/// How many lines are quoted.
 pub(super) const QUOTED_LINES: usize = 12;
 
-/// A character as it is shown between two others. Slack has no escape for the marks of its formatting, and a zero-width
-/// space beside one does not end its meaning everywhere; so where one could begin or end a formatting, a character that
-/// looks like it stands in its place.
+/// Replaces `c` with a lookalike if it could start or end formatting between its neighbours. Slack has no escape for
+/// formatting characters, and a zero-width space doesn't disable them everywhere.
 fn unmarked(c: char, before: char, after: char) -> char {
     let alone = [before, after].iter().all(|near| matches!(near, ' ' | '\n'));
     let within_a_word = before.is_ascii_alphanumeric() && after.is_ascii_alphanumeric();
@@ -68,15 +67,15 @@ fn unmarked(c: char, before: char, after: char) -> char {
     }
 }
 
-/// The same on one line.
+/// Like [`escape`], but collapses the text to one line.
 pub(super) fn line(text: &str, most: usize) -> String {
     fitted(&text.split_whitespace().collect::<Vec<_>>().join(" "), most)
 }
 
-/// The same as a quotation, each line of it.
+/// Like [`escape`], but formats the text as a block quote.
 pub(super) fn quote(text: &str, most: usize) -> String {
     let lines: Vec<_> = text.trim().lines().take(QUOTED_LINES).collect();
-    // Two characters more for each line.
+    // Reserve two characters per line for the `> ` prefix.
     let text = fitted(&lines.join("\n"), most.saturating_sub(2 * lines.len().max(1)));
     text.lines().map(|line| format!("> {line}")).collect::<Vec<_>>().join("\n")
 }

@@ -1,4 +1,4 @@
-//! What the parts of the account page look like, as HTML.
+//! Rendering tests for the account page.
 
 use crate::html::html;
 use app::components::accounts::{SessionLine, SessionsCard};

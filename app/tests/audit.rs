@@ -1,4 +1,4 @@
-//! What the audit timeline looks like, as HTML.
+//! Rendering tests for the audit timeline.
 
 use crate::html::html;
 use app::components::audit_status::AuditStatus;

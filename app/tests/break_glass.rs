@@ -1,4 +1,4 @@
-//! Break-glass as HTML.
+//! Rendering tests for the break-glass components.
 
 use crate::html::html;
 use app::components::break_glass::{
@@ -214,7 +214,7 @@ fn why_a_session_cannot_be_started_is_told_in_whole_sentences_and_local_time() {
     assert!(owes.contains("30 Dec 2025, 13:00 CET") && owes.contains("Someone else must review it first."), "{owes}");
 }
 
-/// El's request for production.
+/// Returns El's pending request for production.
 fn pending() -> RequestView {
     let facts = facts();
     let request = Request::open(request_input(), &facts, noon()).unwrap().request;

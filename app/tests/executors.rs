@@ -1,4 +1,4 @@
-//! What executors and executions look like, as HTML.
+//! Rendering tests for executors and executions.
 
 use crate::html::html;
 use app::components::events::EventItem;

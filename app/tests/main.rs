@@ -1,6 +1,6 @@
-//! What components look like, as HTML.
+//! Tests of the HTML that components render.
 //!
-//! One program, because linking one for each file takes longer than the tests.
+//! All modules share one test binary, because linking one per file takes longer than running the tests.
 #![cfg(feature = "ssr")]
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 

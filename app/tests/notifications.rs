@@ -1,4 +1,4 @@
-//! What members are told, as HTML.
+//! Rendering tests for notifications.
 
 use crate::html::html;
 use app::components::notifications::{Bell, NotificationLine, PreferencesCard};

@@ -1,4 +1,4 @@
-//! What payloads, reasons and results look like that people and programs really write.
+//! Rendering tests for realistic payloads, reasons and results.
 
 use crate::html::html;
 use crate::requests::{card, text, words};

@@ -1,4 +1,4 @@
-//! What policies and their bindings look like, as HTML.
+//! Rendering tests for policies and their bindings.
 
 use crate::html::html;
 use app::Refused;
@@ -282,7 +282,7 @@ fn a_change_that_waits_for_approval_stands_in_the_list_with_its_request() {
 
 #[test]
 fn every_field_is_called_in_messages_what_stands_at_it() {
-    // Some fields are only there while a policy is new, others once it's edited.
+    // Some fields appear only for a new policy, and others only for an existing one.
     let html = edited(Filled::default()) + &started(Start { creates_teams: true, ..Start::default() });
     for (field, label) in LABELS {
         let (labelled, legend) = (format!(r#"for="{field}">{label}"#), format!(r#"class="field-label">{label}"#));

@@ -1,4 +1,4 @@
-//! What the parts of a request look like, as HTML.
+//! Rendering tests for the inbox and the request page.
 
 use crate::html::html;
 use app::components::markdown::Markdown;
@@ -34,7 +34,7 @@ fn moment() -> Moment {
     Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::UTC }
 }
 
-/// El's request for production as a member sees it, after these approvals.
+/// Returns El's request for production, as `member` sees it after `approvals`.
 fn seen_by(member: MemberId, approvals: &[MemberId]) -> RequestView {
     let facts = facts();
     let mut request = Request::open(request_input(), &facts, noon()).unwrap().request;
@@ -179,7 +179,7 @@ fn who_is_told_next_and_when_stands_in_small_text() {
 
 #[test]
 fn enough_approvals_from_the_wrong_people_are_not_shown_as_done() {
-    // Bo and Di make two, from two teams, one of them SRE; the tech-lead is missing.
+    // Bo and Di give two approvals from two teams, including SRE. A tech-lead is still missing.
     let request = seen_by(ANA, &[BO, DI]);
     let standing = Standing::of(&request).unwrap();
     assert_eq!((standing.done, standing.total), (2, 3));
@@ -263,7 +263,7 @@ fn an_approval_that_must_be_confirmed_asks_for_what_the_reader_has() {
 #[test]
 fn an_approved_request_says_how_it_is_claimed() {
     let request = seen_by(EL, &[BO, ANA]);
-    // Bo stands for platform, Ana for SRE.
+    // Bo counts for platform, and Ana for SRE.
     let card = html(|| view! { <OutcomeCard request claimed_by=None may_open=true moment=moment() /> });
     insta::assert_snapshot!(card);
 }
@@ -304,7 +304,7 @@ fn policies_are_open_where_no_one_else_can_approve() {
     assert!(opened(request));
 }
 
-/// The card of a payload, as this query of its page asks for it.
+/// Renders the payload card with the display options in the URL query `query`.
 pub(crate) fn card(payload: &Payload, query: &str) -> String {
     let pairs: Vec<(&str, &str)> = query.split('&').filter_map(|pair| pair.split_once('=')).collect();
     let value = |key: &str| pairs.iter().find(|(k, _)| *k == key).map(|(_, value)| (*value).to_owned());
@@ -333,7 +333,7 @@ fn an_empty_payload_comes_with_a_warning() {
     }
 }
 
-/// The card without its marks for colours and changed words.
+/// Returns the text of the HTML, without tags or line breaks.
 pub(crate) fn words(card: &str) -> String {
     let mut text = String::new();
     let mut inside = false;
@@ -443,7 +443,7 @@ fn a_payload_of_any_size_and_kind_makes_a_page_of_bounded_size_and_keeps_every_c
         let diff = card(&changed, "diff=split");
         assert!(diff.len() < 1_500_000, "{named}: {} bytes", diff.len());
     }
-    // One line, read part by part, is all there.
+    // The parts of one very long line add up to the whole line.
     let line: String = (0..60_000).map(|number| format!("{number},")).collect();
     let payload = text("text/plain", &line, None);
     let mut read = String::new();
@@ -467,7 +467,7 @@ fn what_people_write_is_a_safe_part_of_markdown() {
 }
 
 proptest! {
-    /// Whatever somebody writes: no tag, attribute or address but those that are meant to be there.
+    /// No input produces a tag, attribute or URL scheme outside the allowlist.
     #[test]
     fn markdown_never_makes_more_than_its_few_tags(written in "([\\[\\]()<>!*_`#\"'=&:/ \n-]|https://|javascript:|data:|onclick=|<script>|<img src=x>|a|1\\.|\\PC){0,40}") {
         let shown = Owner::new().with(|| view! { <Markdown text=written /> }.to_html());

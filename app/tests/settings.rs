@@ -1,4 +1,4 @@
-//! What the parts of the settings look like, as HTML.
+//! Rendering tests for the settings pages.
 
 use crate::html::html;
 use app::Refused;

@@ -1,4 +1,4 @@
-//! What simulations and replays look like, as HTML.
+//! Rendering tests for simulations and replays.
 
 use crate::html::html;
 use app::components::replays::{ReplayReport, ReplaySummary};
@@ -23,7 +23,7 @@ fn moment() -> Moment {
     Moment { now: noon() + TimeDelta::minutes(12), zone: governance::zone::Tz::Europe__Istanbul }
 }
 
-/// El's deployment to production after these reviews.
+/// Simulates El's deployment to production with the given reviews.
 fn simulated(facts: &Facts, reviews: &[(&str, Verdict)]) -> SimulationView {
     let review = |(by, verdict): &(&str, Verdict)| SimulatedReview { by: (*by).to_owned(), verdict: *verdict };
     let body = SimulationBody {

@@ -1,4 +1,4 @@
-//! What webhooks and their deliveries look like, as HTML.
+//! Rendering tests for webhooks and their deliveries.
 
 use crate::html::html;
 use app::Refused;

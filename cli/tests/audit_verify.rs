@@ -1,4 +1,4 @@
-//! `countersign audit verify`, as a shell sees it.
+//! Tests of `countersign audit verify`, run as a process.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 use governance::audit::{Checkpoint, Format, Hash, Header, Line, Seal, SealedEntry, SigningKey, Writer, link};
@@ -32,7 +32,7 @@ fn entry(sequence: u64) -> SealedEntry {
         session: None,
         detail: json!({ "comment": "fine" }),
         prominent: false,
-        // The first ones are from before there were salts.
+        // The first 100 entries are unsalted, like those from older releases.
         seal: if sequence > 100 { Seal::Salted(Hash([7; 32])) } else { Seal::Plain },
     }
 }
@@ -56,7 +56,8 @@ fn header(last: u64, key: &SigningKey) -> Header {
     }
 }
 
-/// An export of 1,200 events, signed after each hundred; of those that a filter keeps all is shown.
+/// Builds an export of events 1 to `last`, with a checkpoint after every 100. Events for which `kept` returns false
+/// appear as hashes only.
 fn export(last: u64, key: &SigningKey, kept: fn(u64) -> bool) -> String {
     let (mut writer, mut hash) = (Writer::new(&header(last, key)), Hash::GENESIS);
     for sequence in 1..=last {
@@ -90,7 +91,7 @@ fn countersign() -> Command {
     command
 }
 
-/// Verifies an export with the server's key and, perhaps, what was noted earlier.
+/// Verifies an export with the server's key and an optional witness file. Returns the exit code and stdout.
 fn verify(text: &str, witness: Option<&str>) -> (Option<i32>, String) {
     let folder = tempfile::tempdir().unwrap();
     let mut command = countersign();
@@ -184,7 +185,7 @@ NOT INTACT: edited at #700: #700 was changed: it doesn't match its hash
     assert_eq!(verify(&text, None), (Some(1), told));
 }
 
-/// What stands behind the headline of an export that is not intact.
+/// Returns the output after the `NOT INTACT: ` prefix.
 fn named(told: &str) -> &str {
     told.strip_prefix("NOT INTACT: ").unwrap_or_else(|| panic!("{told}"))
 }
@@ -229,7 +230,7 @@ fn an_export_signed_with_another_key_is_a_fault() {
     assert!(named(&told).starts_with("unknown-key at #10: The checkpoint for #10 is signed with key "), "{told}");
 }
 
-/// Verifies the whole export, and what was noted, with keys.
+/// Verifies the full export and a witness file with the given keys. Returns the exit code and stdout.
 fn with_keys(keys: &[&SigningKey], witness: &str) -> (Option<i32>, String) {
     let folder = tempfile::tempdir().unwrap();
     let mut command = countersign();

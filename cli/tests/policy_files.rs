@@ -1,5 +1,5 @@
-//! `countersign policy list|actions|export|plan|apply`: what a shell sees, whatever it is that answers. What
-//! comes of them on a real server is tried in `server/tests/rest/policy_files.rs`.
+//! Tests of `countersign policy list|actions|export|plan|apply` against a stub server. Tests against a real server are
+//! in `server/tests/rest/policy_files.rs`.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod stub;
@@ -17,7 +17,7 @@ bindings:
   - { policy: Gate, organization: true }
 ";
 
-/// A file of that text, for as long as the folder is kept.
+/// Writes `text` to a temporary file, which exists until the returned directory is dropped.
 fn file(text: &str) -> (tempfile::TempDir, String) {
     let folder = tempfile::tempdir().unwrap();
     let path: PathBuf = folder.path().join("gates.yaml");
@@ -54,7 +54,7 @@ fn a_file_that_cannot_be_read_is_told_with_its_line_and_sent_nowhere() {
 fn a_file_is_read_in_the_encoding_that_it_names() {
     let (folder, path) = file("");
     let plan = format!(r#"{{"base":"sha256:{}","changes":[]}}"#, "0".repeat(64));
-    // As PowerShell writes what `export` prints.
+    // PowerShell saves the output of `export` as UTF-16 with CRLF.
     let text = format!("\u{feff}{FILE}").replace('\n', "\r\n");
     fs::write(&path, text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>()).unwrap();
     let (output, asked) = answered("200 OK", &plan, &["plan", &path]);
@@ -175,7 +175,7 @@ fn any_other_refusal_is_told_with_its_violations() {
 fn where_no_countersign_server_answers_it_is_not_reachable() {
     let (_folder, path) = file(FILE);
     for command in [&["list"][..], &["export"], &["plan", &path], &["apply", &path]] {
-        // Nobody listens on a port that was just given back.
+        // Nothing listens on a port that was just released.
         let port = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
         let output = countersign(&format!("http://127.0.0.1:{port}")).args(command).output().unwrap();
         assert_eq!(output.status.code(), Some(14), "{command:?}: {}", err(&output));

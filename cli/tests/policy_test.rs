@@ -1,4 +1,4 @@
-//! `countersign policy test`, as a shell sees it.
+//! Tests of `countersign policy test`, run as a process.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 use std::fs;

@@ -5,7 +5,7 @@
 use governance::cases;
 use std::path::{Path, PathBuf};
 
-/// The policy test files of a folder.
+/// Returns the YAML and JSON files in a folder, sorted by path.
 fn files(folder: &Path) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
     let mut files: Vec<PathBuf> =
@@ -15,7 +15,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Runs every file of a folder and fails with all that went wrong in them.
+/// Runs every policy test file in a folder, and panics with a list of all failures.
 fn all_pass(folder: &Path) {
     let mut wrong = String::new();
     for file in files(folder) {

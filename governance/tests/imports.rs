@@ -1,18 +1,19 @@
-//! Modules import each other one way only, so that each can be read and changed with those below it in mind, and no others.
+//! Checks that the crate's top-level modules have no import cycles, so that each can be understood from the modules
+//! below it.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-/// The top-level modules, each with those that it imports.
+/// Maps each top-level module to the modules that it imports.
 type Imports = BTreeMap<String, BTreeSet<String>>;
 
 #[test]
 fn no_modules_import_each_other_in_a_circle() {
     let mut left = imports(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
     assert!(left["request"].contains("policy"), "imports are found");
-    // A module that imports none of those that are left is part of no circle.
+    // Repeatedly remove the modules that import no remaining module, since they can't be in a cycle.
     loop {
         let modules: BTreeSet<String> = left.keys().cloned().collect();
         left.retain(|_, imports| !imports.is_disjoint(&modules));
@@ -27,7 +28,7 @@ fn no_modules_import_each_other_in_a_circle() {
     );
 }
 
-/// A circle among modules that each import another one of them.
+/// Finds a cycle in a graph in which every module imports at least one other.
 fn circle(left: &Imports) -> Vec<&str> {
     let mut path: Vec<&str> = left.keys().take(1).map(String::as_str).collect();
     while let Some(next) = path.last().and_then(|last| left[*last].iter().find(|name| left.contains_key(*name))) {
@@ -47,7 +48,7 @@ fn imports(src: &Path) -> Imports {
         let path = entry.unwrap().path();
         let module = path.file_stem().unwrap().to_str().unwrap().to_owned();
         if module != "lib" {
-            // `resources.rs` and the folder `resources` are one module.
+            // A file such as `resources.rs` and its folder `resources` count as one module.
             imports.entry(module).or_default().extend(named(&code(&path)));
         }
     }
@@ -59,7 +60,7 @@ fn imports(src: &Path) -> Imports {
     imports
 }
 
-/// What the crate's root passes on, with the module that it comes from: `Facts` from `facts`.
+/// Maps each name that the crate root re-exports to its module, such as `Facts` to `facts`.
 fn passed_on(root: &str) -> BTreeMap<String, String> {
     let lines = root.lines().filter_map(|line| line.strip_prefix("pub use ")?.strip_suffix(';')?.split_once("::"));
     let names = |(module, names): (&str, &str)| {
@@ -69,7 +70,7 @@ fn passed_on(root: &str) -> BTreeMap<String, String> {
     lines.flat_map(names).collect()
 }
 
-/// The code of a file or folder without comments and tests.
+/// Reads the source of a file or folder, without comments and tests.
 fn code(path: &Path) -> String {
     if path.file_name().is_some_and(|name| name == "tests") {
         return String::new();
@@ -82,7 +83,7 @@ fn code(path: &Path) -> String {
     tested.lines().map(|line| format!("{}\n", line.split("//").next().unwrap_or_default())).collect()
 }
 
-/// What follows on `crate::`, up to the next colons: `a` and `c` of `crate::{a::b, c}`.
+/// Returns the first path segment after each `crate::`, such as `a` and `c` for `crate::{a::b, c}`.
 fn named(code: &str) -> BTreeSet<String> {
     code.split("crate::").skip(1).flat_map(firsts).collect()
 }

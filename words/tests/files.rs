@@ -1,4 +1,4 @@
-//! What holds for the texts of every crate.
+//! Lints for the user-facing texts of every crate.
 
 use crate::text::{Entry, Part, entries};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 const CRATES: [&str; 6] = ["app", "cli", "governance", "messages", "server", "service"];
 
-/// Words that the product doesn't use, and what it says instead.
+/// Words that the product avoids, each with its replacement.
 const AVOIDED: [(&str, &str); 7] = [
     ("somebody", "someone"),
     ("nobody", "no one"),
@@ -19,7 +19,7 @@ const AVOIDED: [(&str, &str); 7] = [
     ("may", "can or must"),
 ];
 
-/// Attributes whose values people read.
+/// Attributes whose values are shown to users.
 const READ: [&str; 10] =
     ["label", "title", "hint", "text", "description", "term", "legend", "caption", "summary", "blank"];
 
@@ -72,7 +72,7 @@ fn markup_has_no_words_of_its_own() {
     assert!(found.is_empty(), "move these to app/words: {found:#?}");
 }
 
-/// The literals that start with a capitalized word, among children and attributes that people read.
+/// Returns the string literals that start with a capitalized word, in children and user-facing attributes.
 fn words_in_markup(markup: TokenStream) -> impl Iterator<Item = String> {
     let tokens: Vec<String> = markup.into_iter().map(|token| token.to_string()).collect();
     let is_words = |literal: &str| {
@@ -85,11 +85,11 @@ fn words_in_markup(markup: TokenStream) -> impl Iterator<Item = String> {
     found.collect::<Vec<_>>().into_iter()
 }
 
-/// The texts of a crate, by `area.key`.
+/// Loads a crate's texts, keyed by `area.key`.
 fn texts(name: &str) -> BTreeMap<String, Entry> {
     let of_area = |path: PathBuf| {
-        let area = path.file_stem().expect("a name").to_string_lossy().into_owned();
-        let entries = entries(&fs::read_to_string(&path).expect("a text file")).expect("valid texts");
+        let area = path.file_stem().expect("the file has no name").to_string_lossy().into_owned();
+        let entries = entries(&fs::read_to_string(&path).expect("failed to read the file")).expect("failed to parse the texts");
         entries.into_iter().map(move |(key, entry)| (format!("{area}.{key}"), entry))
     };
     files(&root().join(name).join("words")).into_iter().flat_map(of_area).collect()
@@ -98,12 +98,12 @@ fn texts(name: &str) -> BTreeMap<String, Entry> {
 fn sources(name: &str) -> impl Iterator<Item = (PathBuf, TokenStream)> {
     let rust = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "rs");
     files(&root().join(name).join("src")).into_iter().filter(rust).map(|path| {
-        let code = fs::read_to_string(&path).expect("a text file").parse().expect("Rust");
+        let code = fs::read_to_string(&path).expect("failed to read the file").parse().expect("failed to tokenize the file");
         (path, code)
     })
 }
 
-/// Gives the name and the input of each call of a macro, at any depth, except in tests.
+/// Visits every macro call with its name and input, at any depth, except in test modules.
 fn each_call(code: TokenStream, found: &mut impl FnMut(&str, TokenStream)) {
     let tokens: Vec<TokenTree> = code.into_iter().collect();
     for (at, token) in tokens.iter().enumerate() {
@@ -123,10 +123,10 @@ fn each_call(code: TokenStream, found: &mut impl FnMut(&str, TokenStream)) {
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {
-    let paths = fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path());
+    let paths = fs::read_dir(folder).expect("failed to read the folder").map(|file| file.expect("failed to read a folder entry").path());
     paths.flat_map(|path| if path.is_dir() { files(&path) } else { vec![path] }).collect()
 }
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate has no parent folder")
 }

@@ -1,3 +1,5 @@
+//! Tests of the `t!` macro and the text file parser.
+
 use crate::text::entries;
 use words::t;
 

@@ -1,4 +1,4 @@
-//! The macros, and the texts of all crates. `app/tests` renders texts in views.
+//! Tests of the text macros and of every crate's text files. Texts in views are tested in `app/tests`.
 
 mod files;
 mod macros;

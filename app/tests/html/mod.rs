@@ -1,9 +1,9 @@
-//! Views as HTML, for snapshots.
+//! Renders views to HTML for snapshots.
 
 use leptos::prelude::*;
 
-/// What a view renders to: without drawings, markers and the keys of forms, which always differ, every element on a line
-/// of its own.
+/// Renders a view with one element per line. Strips SVGs, hydration markers and the forms' idempotency keys, which
+/// differ on every render.
 pub fn html<V: IntoView>(view: impl FnOnce() -> V) -> String {
     let mut rest = Owner::new().with(|| view().to_html()).replace("<!>", "");
     while let (Some(start), Some(end)) = (rest.find("<svg"), rest.find("</svg>")) {

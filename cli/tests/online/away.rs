@@ -1,4 +1,4 @@
-//! `run` while the server is away for a while, or for good.
+//! Tests of retries while the server is unreachable or rate limiting.
 
 use crate::gate::{Gate, problem};
 use crate::process::{Done, Finish, Place, until};
@@ -53,25 +53,25 @@ fn cut_answers_and_those_of_a_proxy_are_asked_for_again() {
         });
         Place::new().run(&gate, &[], "true").done().expect(0, &[]);
         assert!(!waits || began.elapsed() >= Duration::from_secs(1), "{told:?}");
-        // After a failure the server is not asked to hold its answer.
+        // The poll that follows a failure isn't a long poll.
         let looks = gate.stub.asked_for("GET", crate::gate::ID);
         assert!(looks[0].line.contains("wait=") && !looks[1].line.contains("wait="), "{looks:?}");
     }
 }
 
-/// A limit as the server tells it, after the pause that it asks for.
+/// Returns the server's rate limit response, with `pause` as its `Retry-After`.
 fn limited(pause: &str) -> Reply {
     let body = json!({ "type": "/api/docs#problem-rate-limited", "title": "Too many requests",
         "detail": "this token sent too many requests" });
     Reply::with("429 Too Many Requests", &format!("retry-after: {pause}"), body)
 }
 
-/// A proxy's answer while the server behind it starts.
+/// Returns the response of a proxy whose upstream server is still starting.
 fn unavailable() -> Reply {
     Reply::with("503 Service Unavailable", "retry-after: 1", "<html>")
 }
 
-/// A gate that answers every first question of its kind with a fault.
+/// Returns a fake server that responds with `fault` to the first occurrence of each request line.
 fn faulty_at_first(fault: Reply) -> Gate {
     let mut seen = Vec::new();
     Gate::new(move |asked, _| {
@@ -91,7 +91,7 @@ fn whoever_only_looks_keeps_a_pause_that_is_asked_for() {
         assert_eq!(gate.stub.asked().len(), 4, "the request and its bound files, each twice");
         assert!(began.elapsed() >= Duration::from_secs(1));
     }
-    // A server that is not there is told at once, and so is a pause that is too long.
+    // An unreachable server, or a `Retry-After` that's too long, fails without a retry.
     for (fault, status) in [(Reply::json("502 Bad Gateway", "<html>"), 14), (limited("3600"), 13)] {
         let gate = faulty_at_first(fault);
         let args = ["request", "show", crate::gate::ID];

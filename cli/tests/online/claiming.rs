@@ -1,11 +1,12 @@
-//! `run` between the approval and the result: once, or not at all.
+//! Tests of how `run` claims a request and reports the result. The command runs at most once.
 
 use crate::gate::{Gate, problem, violations};
 use crate::process::{Finish, Place};
 use crate::stub::Reply;
 use serde_json::json;
 
-/// An approved request, and a fault at the first question that ends so: before it takes effect, or after.
+/// Returns a server with an approved request that drops the connection of the first call whose path ends with `suffix`.
+/// If `takes_effect` is set, the server handles that call before it drops the connection.
 fn faulty(end: &'static str, takes_effect: bool) -> Gate {
     let mut first = true;
     let gate = Gate::new(move |asked, request| {

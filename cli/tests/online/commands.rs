@@ -1,4 +1,4 @@
-//! The other commands, each with a server that has what it asks for.
+//! Tests of `request`, `inbox`, `break-glass`, `audit export` and the help commands.
 
 use crate::gate::{CLAIM, Gate, ID, problem};
 use crate::process::{Finish, Place};
@@ -83,7 +83,7 @@ fn who_waits_for_a_request_hears_what_it_comes_to() {
     Place::new().countersign(&gate.stub, &args).done().expect(20, &["#42 is still waiting for approval after 1s"]);
 }
 
-/// A request that is approved, and what a claim would be refused for.
+/// Returns a server whose request gets approved but is blocked by the given violation.
 fn blocked(code: &'static str, message: &'static str) -> Gate {
     let gate = Gate::comes_to("approved");
     gate.request().view["blockedBy"] = json!([{ "code": code, "message": message }]);
@@ -214,7 +214,7 @@ fn what_is_said_of_an_execution_is_told_as_it_comes_and_at_its_end() {
     let shown: Value = serde_json::from_str(&done.out).unwrap();
     assert_eq!(shown["claim"]["detail"], "the fifth pod crashes");
     assert_eq!(shown["execution"]["detail"], "4 of 5 pods");
-    // What is said on the way is no change that lets an answer go, so it is not held for long.
+    // Progress reports don't end a long poll, so the polls are short during an execution.
     let looks = gate.stub.asked_for("GET", ID);
     assert!(looks[1].line.contains("wait=5&while=executing"), "{looks:?}");
 }

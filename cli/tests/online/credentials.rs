@@ -1,4 +1,4 @@
-//! `login` and `logout`, and what is done in person.
+//! Tests of `login`, `logout` and the commands that need a person's session.
 
 use crate::gate::{Gate, problem};
 use crate::process::{Finish, Place};
@@ -8,7 +8,7 @@ use std::os::unix::fs::PermissionsExt;
 
 const KEPT: &str = ".config/countersign/credentials.json";
 
-/// A server that knows one token and one password.
+/// Returns a server that accepts one token and one password.
 fn server() -> Stub {
     Stub::new(|asked| {
         let me = |scopes: Value| {
@@ -53,7 +53,7 @@ fn a_token_is_checked_kept_for_its_owner_alone_and_used() {
     let folder = place.path(KEPT).parent().unwrap().metadata().unwrap().permissions().mode() & 0o777;
     assert_eq!((mode, folder), (0o600, 0o700));
     let id = crate::gate::ID;
-    // The only server that was signed in to needs no address.
+    // With only one saved login, no server URL is needed.
     place.nobody(&stub, &["request", "show", id]).env_remove("COUNTERSIGN_URL").done().expect(0, &["#42"]);
     assert_eq!(stub.asked().last().unwrap().header("authorization"), Some("bearer csn_known"));
     place.nobody(&stub, &["logout"]).done().expect(0, &["Logged out of"]);
@@ -112,7 +112,7 @@ fn a_file_that_others_may_read_is_not_used() {
     place.nobody(&stub, &["request", "show", crate::gate::ID]).done().expect(2, &["others can read it"]);
 }
 
-/// A server where the person of [`server`] has a second factor, and must confirm approvals with it.
+/// Returns a server that requires a second factor to log in and to approve.
 fn strict_server() -> Stub {
     let (mut confirmed, me) = (
         false,

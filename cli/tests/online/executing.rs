@@ -1,4 +1,4 @@
-//! `run` while COMMAND runs.
+//! Tests of how `run` executes COMMAND and handles its payload.
 
 use crate::gate::Gate;
 use crate::process::{Finish, Place, is_there, signal, until};
@@ -79,7 +79,6 @@ fn a_command_that_cannot_be_started_is_reported_as_failed() {
 #[test]
 fn a_piped_payload_is_given_to_the_command_as_it_was_approved() {
     let gate = approved();
-    // SHA-256 of the text.
     gate.request().digest = governance::Digest::of("image: api:1.4.2\n").to_string();
     let options = ["--payload", "-", "--media-type", "application/yaml"];
     let done = Place::new().run(&gate, &options, "cat").done_with("image: api:1.4.2\n");

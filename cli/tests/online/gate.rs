@@ -1,4 +1,5 @@
-//! A server with one request, which keeps the rules: opened once a key, claimed once, reported on once.
+//! A fake server with a single request. Like the real server, it opens a request once per idempotency key and accepts
+//! only one claim and one result.
 
 use crate::stub::{Asked, Reply, Stub};
 use serde_json::{Value, json};
@@ -7,13 +8,13 @@ use std::sync::{Arc, Mutex, MutexGuard};
 pub const ID: &str = "01900000-0000-7000-8000-000000000042";
 pub const CLAIM: &str = "01900000-0000-7000-8000-0000000000c1";
 
-/// The request, and what happened to it.
+/// The fake server's request, with a record of the calls made for it.
 pub struct Request {
     pub view: Value,
     /// The digest that was approved.
     pub digest: String,
     keys: Vec<String>,
-    /// The key of the claim.
+    /// The idempotency key of the successful claim.
     claimed_by: Option<String>,
     pub opened: usize,
     pub claims: usize,
@@ -21,7 +22,7 @@ pub struct Request {
     pub looks: usize,
 }
 
-/// What a test changes: it sees every question before it is answered, and may answer in the place of the server.
+/// A test's hook that sees each call first. It can change the request, or return a reply instead of the server's.
 type Twist = Box<dyn FnMut(&Asked, &mut Request) -> Option<Reply> + Send>;
 
 pub struct Gate {
@@ -44,7 +45,7 @@ impl Gate {
         Self { stub, request }
     }
 
-    /// A server where the request comes to a state at the second look.
+    /// Returns a server whose request changes to `state` on the second poll.
     pub fn comes_to(state: &'static str) -> Self {
         Self::new(move |asked, request| {
             if asked.is_look() && request.looks == 1 {

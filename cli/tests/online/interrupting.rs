@@ -1,4 +1,4 @@
-//! `run` when a signal comes before COMMAND runs.
+//! Tests of `run` when a signal arrives before COMMAND starts.
 
 use crate::gate::Gate;
 use crate::process::{Done, Place, signal, until};
@@ -109,7 +109,8 @@ fn what_was_decided_before_it_could_be_cancelled_is_told() {
     done.expect(10, &["#42 is rejected"]);
 }
 
-/// What a terminal shows, and the status, where a person types so once the question or the progress is there.
+/// Runs the CLI in a pseudo-terminal. For each pair in `typed`, waits for the text to appear and then types the keys.
+/// Returns the output and the exit code.
 fn at_a_terminal(gate: &Gate, typed: &[(&str, &str)]) -> (String, Option<i32>) {
     let args = "run --action release.deploy --project api --environment production -- echo ran";
     let line = format!("exec {} {args}", env!("CARGO_BIN_EXE_countersign"));
@@ -128,7 +129,7 @@ fn at_a_terminal(gate: &Gate, typed: &[(&str, &str)]) -> (String, Option<i32>) {
         seen.push_str(&String::from_utf8_lossy(&buffer[..read]));
         if typed.peek().is_some_and(|(after, _)| seen.contains(after)) {
             let (_, keys) = typed.next().unwrap();
-            // The line that moves would say it again.
+            // Separate the output so far from the next redraw of the progress line.
             seen.push('\n');
             stdin.write_all(keys.as_bytes()).unwrap();
         }

@@ -1,5 +1,5 @@
-//! The commands that talk to a server, as a shell sees them: real processes, and a server that does what a test
-//! says. How they fare with a real server is tried in `server/tests`.
+//! Tests of the commands that call a server. They run real processes against a scripted stub server. Tests against a
+//! real server are in `server/tests`.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod away;

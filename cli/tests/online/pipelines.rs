@@ -1,4 +1,4 @@
-//! Jobs of pipelines: who started them, and how they do without a stored API token.
+//! Tests of CI jobs: identifying who triggered them, and authenticating with an ID token.
 
 use crate::gate::{Gate, problem};
 use crate::process::{Finish, Place};
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 const OPEN: [&str; 8] =
     ["request", "open", "--action", "release.deploy", "--project", "api", "--environment", "production"];
 
-/// A server that gives an API token to the job with an ID token, and ID tokens as GitHub does.
+/// Returns a server that exchanges an ID token for an API token. It also issues ID tokens, as GitHub does.
 fn gate() -> Gate {
     Gate::new(|asked, _| match () {
         () if asked.line.starts_with("GET /github?") => Some(match asked.header("authorization") {
@@ -31,7 +31,7 @@ fn body(asked: &Asked) -> Value {
     serde_json::from_str(&asked.body).unwrap()
 }
 
-/// The call that opened the request.
+/// Returns the last call that opened a request.
 fn opened(gate: &Gate) -> Asked {
     gate.stub.asked_for("POST", "/requests").pop().unwrap()
 }
@@ -69,7 +69,7 @@ fn a_job_at_github_needs_no_stored_token() {
     assert_eq!(body(&asked[1]), json!({ "idToken": "id.of.job" }));
     let opened = opened(&gate);
     assert_eq!(opened.header("authorization"), Some("bearer csn_job"));
-    // The ID token says who started it.
+    // The ID token already identifies who triggered the job.
     assert_eq!(body(&opened).get("triggeredBy"), None);
     job("wrong").args(["--patience", "1s"]).done().expect(14, &["GitHub Actions didn't give an ID token: 401"]);
 }
@@ -90,6 +90,6 @@ fn a_job_at_gitlab_gives_its_id_token() {
     );
     assert_eq!(opened(&gate).header("authorization"), Some("bearer csn_job"));
     job("id.of.other").done().expect(13, &["this ID token was already used"]);
-    // A variable without a value is none.
+    // An empty variable counts as unset.
     job("").done().expect(2, &["you aren't logged in"]);
 }

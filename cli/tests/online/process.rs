@@ -1,4 +1,4 @@
-//! The command as a process.
+//! Helpers that run the CLI as a child process.
 
 use crate::gate::Gate;
 use crate::stub::Stub;
@@ -8,7 +8,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// A folder of its own, to work in and to keep credentials in.
+/// A temporary directory that serves as the CLI's working directory and home.
 pub struct Place(tempfile::TempDir);
 
 impl Place {
@@ -29,13 +29,13 @@ impl Place {
         std::fs::read_to_string(self.path(name)).ok()
     }
 
-    /// The command, in this place, told of a server and nobody.
+    /// Builds a CLI command that runs in this directory, with the stub's URL and no token.
     pub fn nobody(&self, stub: &Stub, args: &[&str]) -> Command {
-        // Whoever runs the tests may ignore signals, and that is inherited.
+        // Reset signal handling, because a child inherits the signals that the test runner ignores.
         let mut command = Command::new("env");
         command.args(["--default-signal", env!("CARGO_BIN_EXE_countersign")]);
         command.current_dir(self.0.path()).env("HOME", self.0.path()).env("COUNTERSIGN_URL", stub.url());
-        // What a pipeline would tell the tests that it runs, too.
+        // Remove variables that the tests would inherit when they run in CI.
         let of_pipelines =
             ["ACTIONS_ID_TOKEN_REQUEST_URL", "ACTIONS_ID_TOKEN_REQUEST_TOKEN", "GITHUB_ACTIONS", "GITLAB_CI"];
         let ours = ["TOKEN", "ID_TOKEN", "ORGANIZATION", "SERVICE_ACCOUNT", "TRIGGERED_BY", "CA_FILE"];
@@ -47,14 +47,14 @@ impl Place {
         command
     }
 
-    /// The same with a token.
+    /// Like [`Self::without_token`], but with an API token.
     pub fn countersign(&self, stub: &Stub, args: &[&str]) -> Command {
         let mut command = self.nobody(stub, args);
         command.env("COUNTERSIGN_TOKEN", "csn_secret");
         command
     }
 
-    /// `countersign run` with options, and a script as COMMAND.
+    /// Builds `countersign run` with `options`, and with `script` as COMMAND.
     pub fn run(&self, gate: &Gate, options: &[&str], script: &str) -> Command {
         let ask = ["run", "--action", "release.deploy", "--project", "api", "--environment", "production"];
         let args: Vec<&str> = ask.iter().chain(options).copied().chain(["--", "sh", "-c", script]).collect();
@@ -62,7 +62,7 @@ impl Place {
     }
 }
 
-/// What came of it.
+/// The exit code and output of a finished process.
 #[derive(Debug)]
 pub struct Done {
     pub status: Option<i32>,
@@ -78,7 +78,7 @@ impl From<Output> for Done {
 }
 
 impl Done {
-    /// Checks the status and what was said.
+    /// Asserts the exit code, and that each expected text appears in stdout or stderr.
     #[track_caller]
     pub fn expect(self, status: i32, says: &[&str]) -> Self {
         assert_eq!(self.status, Some(status), "{self:#?}");
@@ -106,17 +106,17 @@ impl Finish for Command {
     }
 }
 
-/// Sends a signal as another process does.
+/// Sends the named signal to the child process with `kill`.
 pub fn signal(child: &Child, name: &str) {
     assert!(Command::new("kill").args([&format!("-{name}"), &child.id().to_string()]).status().unwrap().success());
 }
 
-/// Waits until something holds.
+/// Polls until the condition is true. Panics after 20 seconds.
 #[track_caller]
 pub fn until(mut holds: impl FnMut() -> bool) {
     let began = Instant::now();
     while !holds() {
-        assert!(began.elapsed() < Duration::from_secs(20), "it does not come");
+        assert!(began.elapsed() < Duration::from_secs(20), "timed out waiting for the condition");
         thread::sleep(Duration::from_millis(20));
     }
 }

@@ -1,4 +1,4 @@
-//! A server that answers as it is told.
+//! A scripted HTTP server that records the calls it receives.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -6,17 +6,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 
-/// What it was asked.
+/// An HTTP request that the stub received.
 #[derive(Clone, Debug)]
 pub struct Asked {
-    /// "GET /api/v1/requests/…?wait=10".
+    /// The method and path, such as `GET /api/v1/requests/…?wait=10`.
     pub line: String,
-    /// The headers, in lower case.
+    /// The request line and headers, in lower case.
     pub head: String,
     pub body: String,
 }
 
-/// What it answers.
+/// The stub's response to a call.
 #[derive(Clone, Debug)]
 pub enum Reply {
     Answer {
@@ -24,9 +24,9 @@ pub enum Reply {
         headers: String,
         body: String,
     },
-    /// Half of a body, and the end.
+    /// Sends the start of a chunked body, then closes the connection.
     Half(String),
-    /// Nothing: the connection is cut.
+    /// Closes the connection without a response.
     Cut,
 }
 
@@ -62,12 +62,12 @@ impl Stub {
         format!("http://{}", self.address)
     }
 
-    /// All that it was asked, in order.
+    /// Returns all calls received so far, in order.
     pub fn asked(&self) -> Vec<Asked> {
         self.asked.lock().unwrap().clone()
     }
 
-    /// What it was asked by a method at a path that ends so.
+    /// Returns the calls with the given method whose path ends with `suffix`.
     pub fn asked_for(&self, method: &str, end: &str) -> Vec<Asked> {
         let fits = |asked: &Asked| {
             let (verb, path) = asked.line.split_once(' ').unwrap();
@@ -76,7 +76,7 @@ impl Stub {
         self.asked().into_iter().filter(fits).collect()
     }
 
-    /// Stops to listen: its port refuses connections.
+    /// Stops listening, so that the port refuses connections.
     pub fn stop(&mut self) {
         let Some((stop, thread)) = self.listening.take() else { return };
         stop.store(true, Ordering::Relaxed);
@@ -84,7 +84,7 @@ impl Stub {
         thread.join().unwrap();
     }
 
-    /// Listens again on its port.
+    /// Listens again on the same port.
     pub fn start(&mut self) {
         self.serve(TcpListener::bind(self.address).unwrap());
     }
@@ -117,7 +117,7 @@ fn serve(stream: TcpStream, answers: &Answers, all: &Mutex<Vec<Asked>>) {
     all.lock().unwrap().push(asked.clone());
     let reply = (answers.lock().unwrap())(&asked);
     let stream = stream.get_mut();
-    // Whoever asked may be gone.
+    // The client might have disconnected already.
     let _ = match reply {
         Reply::Answer { status, headers, body } => write!(
             stream,

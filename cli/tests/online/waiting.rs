@@ -1,4 +1,4 @@
-//! `run` until the request is decided.
+//! Tests of how `run` waits for a decision.
 
 use crate::gate::{Gate, ID, violations};
 use crate::process::{Finish, Place};
@@ -167,7 +167,7 @@ fn a_run_that_only_waits_leaves_the_approval_to_a_later_one() {
         let args = ["run", "--action", "release.deploy", "--wait-only", "--idempotency-key", "pipeline-7"];
         Place::new().countersign(&gate.stub, &args).done().expect(status, &[]);
     }
-    // Without a key, no later run would find it.
+    // Without a key, a later run couldn't find the request.
     place.run(&gate, &["--wait-only"], "true").done().expect(2, &["--idempotency-key"]);
 }
 

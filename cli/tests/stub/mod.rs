@@ -1,17 +1,18 @@
-//! A server of one answer.
+//! A stub server that sends the same response to every call, and helpers to run the CLI against it.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
 use std::process::{Command, Output};
 use std::thread;
 
-/// What the stub was asked: the request line and the headers in lower case, and the body.
+/// An HTTP request that the stub received. `head` holds the request line and headers in lower case.
 pub struct Asked {
     pub head: String,
     pub body: String,
 }
 
-/// Runs a command against a server that gives one answer to everything, and gives what it was asked.
+/// Runs `countersign policy` against a server that always responds with `status` and `body`. Returns the output and the
+/// calls that the server received.
 pub fn answered(status: &str, body: &str, args: &[&str]) -> (Output, Vec<Asked>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}/", listener.local_addr().unwrap());
@@ -35,12 +36,12 @@ pub fn answered(status: &str, body: &str, args: &[&str]) -> (Output, Vec<Asked>)
         asked
     });
     let output = countersign(&url).args(args).output().unwrap();
-    // A connection that says nothing ends the server.
+    // An empty connection stops the server.
     drop(std::net::TcpStream::connect(url.trim_start_matches("http://").trim_end_matches('/')).unwrap());
     (output, server.join().unwrap())
 }
 
-/// The command, told of a server.
+/// Builds a `countersign policy` command with the server URL and a token.
 pub fn countersign(url: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_countersign"));
     command.env("COUNTERSIGN_URL", url).env("COUNTERSIGN_TOKEN", "csn_secret").arg("policy");

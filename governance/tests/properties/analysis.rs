@@ -1,5 +1,5 @@
-//! Analysis against its definitions: coverage against resolution, weaker and stronger and shadowing
-//! against trying every requester and every set of approvers.
+//! Property tests of policy analysis. Coverage is compared with binding resolution. Version comparison and shadowing
+//! are compared with a brute-force search over all requesters and approvers.
 
 use crate::config;
 use crate::oracle;
@@ -21,7 +21,7 @@ fn now() -> Timestamp {
     "2026-02-03T10:20:30Z".parse().unwrap()
 }
 
-/// The template with some of its fields taken from another one.
+/// Returns `template` with the fields that the bit mask `fields` selects copied from `other`.
 fn edited(template: &Template, other: &Template, fields: u8) -> Template {
     let mut edited = template.clone();
     let takes = |bit: u8| fields & (1 << bit) != 0;
@@ -61,7 +61,7 @@ fn space_of(facts: &Facts) -> Space<'_> {
     Space::new(templates, &places, &facts.directory, facts.settings.timezone, now())
 }
 
-/// Every point at which something is asked for.
+/// Returns every cell of the space: each combination of action, target and time.
 fn points(space: &Space, facts: &Facts) -> Vec<Cell> {
     let everything = Template {
         actions: Default::default(),
@@ -79,8 +79,8 @@ fn matches(template: &Template, places: &BTreeSet<Place>, cell: &Cell, facts: &F
         && template.conditions.hold_at(cell.at, facts.settings.timezone)
 }
 
-/// Whether conditions hold wherever others do, however environments are called and labelled later. Where neither asks for
-/// labels, that is not looked at.
+/// Returns whether `conditions` hold for every environment name and label set for which `others` hold. Always true if
+/// neither has label conditions.
 fn holds_wherever(conditions: &Conditions, others: &Conditions) -> bool {
     let holds = |conditions: &Conditions, name: &str, labels: &Labels| {
         conditions.hold_in(Some(name)) && conditions.labels.hold(&LabelsAt::of([labels]))
@@ -98,13 +98,13 @@ fn holds_wherever(conditions: &Conditions, others: &Conditions) -> bool {
     holds_there || (conditions.labels.is_empty() && others.labels.is_empty())
 }
 
-/// Whether somebody may ask for what needs these permissions.
+/// Returns whether the member has all the permissions in `needs`.
 fn may_ask(id: MemberId, needs: &[Permission], facts: &Facts) -> bool {
     let held = facts.roster.permissions(id);
     needs.iter().all(|needed| held.contains(needed))
 }
 
-/// Every requester who may ask, and a newcomer, with every set of approvals.
+/// Pairs each permitted requester, and `None` for a future member, with every set of approvers.
 fn asked_and_approved(needs: &[Permission], facts: &Facts) -> impl Iterator<Item = (Option<MemberId>, Vec<MemberId>)> {
     let members = MEMBERS.into_iter().filter(move |id| may_ask(*id, needs, facts));
     let requesters = std::iter::once(None).chain(members.map(Some));
@@ -114,10 +114,9 @@ fn asked_and_approved(needs: &[Permission], facts: &Facts) -> impl Iterator<Item
 /// Whether a request has a reason, and whether its approvers confirmed with a passkey or a code.
 type Care = (bool, bool);
 
-/// More or less of it.
 const CARE: [Care; 4] = [(true, true), (false, true), (true, false), (false, false)];
 
-/// Whether a template that applies lets a request through.
+/// Returns whether a request satisfies the policy, assuming that the policy applies.
 fn passes(policy: &Policy, asked: &(Option<MemberId>, Vec<MemberId>), care: Care, facts: &Facts) -> bool {
     let (reason, confirmed) = care;
     let approvals: &[MemberId] = if confirmed || !policy.template.require_step_up { &asked.1 } else { &[] };
@@ -125,11 +124,11 @@ fn passes(policy: &Policy, asked: &(Option<MemberId>, Vec<MemberId>), care: Care
         && oracle::satisfied(policy, approvals, asked.0, &facts.roster)
 }
 
-/// Whether the lenient and the strict policy apply to a request, and what asking for it needs.
+/// For each kind of request: whether the lenient policy applies, whether the strict one applies, and the permissions
+/// needed to open the request.
 type Applies = BTreeSet<(bool, bool, &'static [Permission])>;
 
-/// Whether there is a request that the lenient policy lets through and the strict one stops, where
-/// the strict one applies and the lenient one does or does not.
+/// Returns whether the strict policy stops some request that the lenient one allows or doesn't apply to.
 fn weaker(lenient: &Policy, strict: &Policy, applies: &Applies, facts: &Facts) -> bool {
     applies.iter().filter(|(_, strict, _)| *strict).any(|(lenient_applies, _, needs)| {
         asked_and_approved(needs, facts).any(|asked| {
@@ -177,7 +176,7 @@ proptest! {
     fn every_request_of_a_year_has_a_point_that_stands_for_it(world in any_world(), minutes in 60i64..366 * 24 * 60) {
         let World { facts, action, target, .. } = &world;
         let mut facts = facts.clone();
-        // The points are listed by what the organization sees.
+        // Bind a policy to the organization, because `all_cells` lists cells by that scope.
         let everywhere = facts.policies.policies[0].clone();
         facts.policies.bindings.push(governance::samples::binding(99, &everywhere, Place::Organization));
         let at = now() + TimeDelta::minutes(minutes);
@@ -215,7 +214,7 @@ proptest! {
         let gaps = [weaker(&new, &old, &applies(&new, &old), &facts), weaker(&old, &new, &applies(&old, &new), &facts)];
         let relabelled = old.template.conditions.labels != new.template.conditions.labels;
         if relabelled && gaps == [false, false] && places.iter().any(|place| place.scope() != Scope::Environment) {
-            // What differs for nothing that is there can differ for what comes.
+            // Label changes that affect no existing resource can still affect future ones.
             prop_assert_eq!(found, compare(&old.template, &new.template, &[], &facts, now()));
             return Ok(());
         }

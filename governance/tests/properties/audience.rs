@@ -1,4 +1,4 @@
-//! Whatever happens to a request, only those hear of it who must.
+//! Property tests that only the right members are notified of changes to a request.
 
 use crate::config;
 use crate::lives::{Came, Life, any_course};
@@ -15,14 +15,15 @@ use std::collections::BTreeSet;
 
 type Members = BTreeSet<MemberId>;
 
-/// Whether these approvals finish the request, by definition.
+/// Returns whether these approvals satisfy every enforced policy, according to the oracle.
 fn finishes(request: &Request, by: &Members, world: &World) -> bool {
     let by: Vec<MemberId> = by.iter().copied().collect();
     let mut enforced = request.matched.iter().filter(|matched| matched.mode == Mode::Enforce);
     enforced.all(|matched| oracle::satisfied(&matched.policy, &by, Some(request.requester), &world.facts.roster))
 }
 
-/// Whether a member is one of some who finish the request together, and who would not without them.
+/// Returns whether the member's approval completes the quorum for some set of other approvers that wouldn't complete it
+/// alone.
 fn can_finish(request: &Request, member: MemberId, world: &World) -> bool {
     let approved: Members = request.approvals().map(|approval| approval.of).collect();
     let others: Vec<MemberId> = MEMBERS.into_iter().filter(|id| *id != member && !approved.contains(id)).collect();
@@ -57,13 +58,13 @@ fn check(before: Option<&Request>, outcome: &Outcome, world: &World) -> Result<(
         prop_assert!(waiting.on.is_empty() || after.state.name() == StateName::Pending);
     }
     needs_who_takes_part(after, world)?;
-    // Whatever ends the wait says so.
+    // Every state change updates the list of members that the request waits for.
     let left = before.is_some_and(|before| before.state.name() != after.state.name());
     prop_assert!(!left || heard.waiting.is_some());
     Ok(())
 }
 
-/// What is remembered of other requests, and what is told without looking at others, is what looking at everyone says.
+/// Checks that `Request::needs`, which uses caches and shortcuts, agrees with the full computation in `taking_part`.
 fn needs_who_takes_part(request: &Request, world: &World) -> Result<(), TestCaseError> {
     let (roster, approved): (_, BTreeSet<Approval>) = (&world.facts.roster, request.approvals().collect());
     let policies: Vec<&Policy> = request.enforced().map(|matched| &matched.policy).collect();

@@ -1,4 +1,4 @@
-//! The audit log's chain over any entries.
+//! Property tests of the audit log's hash chain.
 
 use crate::config;
 use governance::Target;
@@ -86,7 +86,7 @@ fn key() -> SigningKey {
     SigningKey::from_bytes(&[7; 32])
 }
 
-/// The header of an export of a log that ends like this.
+/// Returns the export header for a log whose last event has this sequence number and hash.
 fn header(sequence: u64, hash: Hash) -> Header {
     Header {
         format: Format::V2,
@@ -101,7 +101,7 @@ fn header(sequence: u64, hash: Hash) -> Header {
     }
 }
 
-/// Writes rows as an export, reads it back line by line and verifies it. The header is that of the true log.
+/// Writes `rows` as an export, then verifies it line by line against `header`, which describes the untampered log.
 fn exported(rows: &[Row], header: &Header) -> Result<Intact, Fault> {
     let mut writer = Writer::new(header);
     writer.take();
@@ -114,13 +114,13 @@ fn exported(rows: &[Row], header: &Header) -> Result<Intact, Fault> {
 }
 
 prop_compose! {
-    /// Which events are erased, one after the other, and the words that replace theirs.
+    /// Generates erasures to apply in order: an event's index with its replacement subject, detail and ID.
     fn any_erasures()(
         erasures in vec((any::<prop::sample::Index>(), any::<String>(), any_detail(), any_id::<EventId>()), 1..8),
     ) -> Vec<(prop::sample::Index, String, Value, EventId)> { erasures }
 }
 
-/// Another value in one field of a row.
+/// Generates an edit that changes one field of a row.
 fn any_edit() -> impl Strategy<Value = fn(&mut Row)> {
     prop::sample::select(vec![
         (|row| row.0.id.0 = flipped(row.0.id.0)) as fn(&mut Row),
@@ -145,7 +145,7 @@ fn flipped(id: Uuid) -> Uuid {
     Uuid::from_u128(id.as_u128() ^ 1)
 }
 
-/// Where and how a log in two batches is found wrong, if it is.
+/// Verifies the log in two batches. Returns its last sequence number and hash, or the position and kind of the fault.
 fn in_two(rows: &[Row], split: usize) -> Result<(u64, Hash), (u64, FaultKind)> {
     let (one, other) = rows.split_at(split);
     let fault = |fault: governance::audit::Fault| (fault.sequence, fault.kind);

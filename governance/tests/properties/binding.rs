@@ -1,4 +1,4 @@
-//! Resolution, stacking and the gate against their definitions.
+//! Property tests of binding resolution, stacked policies and the gate, compared with the oracle.
 
 use crate::config;
 use crate::oracle;

@@ -1,4 +1,4 @@
-//! What a break-glass session never does, whoever asks for whatever whenever (docs/rules.md, section 9).
+//! Property tests of the limits of break-glass sessions (docs/rules.md, section 9).
 
 use crate::config;
 use crate::oracle;
@@ -19,19 +19,20 @@ const TOKENS: [TokenId; 2] = [TokenId(Uuid::from_u128(201)), TokenId(Uuid::from_
 const ACTIONS: [Action; 4] =
     [Action::ReleaseDeploy, Action::RollbackExecute, Action::ManifestApply, Action::ClusterScale];
 
-/// A world with sessions, seen at times around theirs.
+/// A random organization with break-glass sessions, and a request made near their start or end.
 #[derive(Clone, Debug)]
 struct Scene {
     world: World,
     sessions: Vec<Session>,
+    /// The time of the latest recorded event, if any.
     seen: Option<Timestamp>,
     by: Actor,
-    /// What the clock shows.
+    /// The current time on the system clock, which can be earlier than `latest_event_at`.
     clock: Timestamp,
 }
 
 impl Scene {
-    /// The facts with the sessions, and without any.
+    /// Returns the facts with the sessions, and the facts without them.
     fn facts(&self) -> (Facts, Facts) {
         let sessions = Sessions::new(self.sessions.clone(), self.seen);
         (Facts { sessions, ..self.world.facts.clone() }, self.world.facts.clone())
@@ -42,16 +43,16 @@ impl Scene {
     }
 
     fn request_input(&self) -> RequestInput {
-        let Actor::Member { id, token } = self.by else { panic!("only members ask") };
+        let Actor::Member { id, token } = self.by else { panic!("only members open requests") };
         RequestInput { requester: id, token, ..self.world.request_input() }
     }
 
-    /// The instant by which sessions are judged.
+    /// Returns the time used to check sessions: the later of the clock and the latest event.
     fn instant(&self) -> Timestamp {
         self.seen.into_iter().chain([self.clock]).max().unwrap()
     }
 
-    /// Whether a session covers what is asked for at an instant, by definition.
+    /// Returns whether the session covers this scenario's request at `instant`. Serves as the oracle.
     fn covers(&self, session: &Session, instant: Timestamp) -> bool {
         let Actor::Member { id, token } = self.by else { return false };
         let (facts, grant) = (&self.world.facts, &session.grant);
@@ -65,7 +66,7 @@ impl Scene {
     }
 }
 
-/// A time within two hours of another, often its very instant.
+/// Generates a time within two hours of `instant`, often equal to it or one microsecond off.
 fn around(instant: Timestamp) -> BoxedStrategy<Timestamp> {
     prop_oneof![
         1 => Just(instant),
@@ -100,7 +101,7 @@ fn any_session(number: u128, at: Timestamp) -> BoxedStrategy<Session> {
         .boxed()
 }
 
-/// The roster in which these members may break the glass, too.
+/// Grants the break-glass permission to the members that the bit mask `holders` selects.
 fn with_holders(roster: &Roster, holders: u8) -> Roster {
     let role = OrgRole {
         id: OrgRoleId(Uuid::from_u128(24)),
@@ -134,7 +135,7 @@ fn any_scene() -> BoxedStrategy<Scene> {
         .prop_map(|(world, (first, second, third, count), seen, (id, token), clock)| {
             let mut sessions = vec![first, second, third];
             sessions.truncate(count);
-            // The requester holds one of them more often than by chance.
+            // Give the first session to the requester, so that bypasses are common.
             if let Some(session) = sessions.first_mut() {
                 session.holder = world.requester;
             }
@@ -143,7 +144,7 @@ fn any_scene() -> BoxedStrategy<Scene> {
         .boxed()
 }
 
-/// What a decision comes to, but for the reasons of its findings.
+/// Formats a decision for comparison, leaving out its findings.
 fn told(decision: &GateDecision) -> String {
     format!("{:?} {:?} {:?} {:?}", decision.gate, decision.matched, decision.violations, decision.bypass)
 }
@@ -213,7 +214,7 @@ proptest! {
         let request = opened.request;
         let Some(session) = request.session else { return Ok(()) };
         let session = scene.sessions.iter().find(|kept| kept.id == session).unwrap();
-        // Time goes on and something is written down; then the clock may jump back.
+        // Time passes and an event is recorded. The clock might then jump back.
         let newest = scene.instant() + TimeDelta::seconds(later);
         let clock = newest - TimeDelta::seconds(back.unwrap_or_default());
         facts.sessions = Sessions::new(scene.sessions.clone(), Some(newest));
@@ -238,7 +239,7 @@ proptest! {
     }
 }
 
-/// Properties say nothing about what random scenes never reach.
+/// Checks the generator, since the properties prove nothing about cases that it never produces.
 #[test]
 fn the_random_scenes_reach_every_answer_with_and_without_sessions() {
     let mut runner = TestRunner::deterministic();
@@ -253,7 +254,7 @@ fn the_random_scenes_reach_every_answer_with_and_without_sessions() {
             by_token += usize::from(scene.by.token_id().is_some());
             freezes += usize::from(!bypass.freezes.is_empty());
         } else if scene.sessions.iter().any(|session| scene.covers(session, scene.clock)) {
-            // By the clock alone one would.
+            // Count the cases that the clock alone would wrongly treat as covered.
             revived += usize::from(scene.sessions.iter().all(|session| !scene.covers(session, scene.instant())));
         } else if scene.by.member_id().is_some_and(holds) {
             elsewhere += 1;

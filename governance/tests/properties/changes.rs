@@ -1,4 +1,4 @@
-//! Changes of policies: what they touch is all that they change.
+//! Property tests of policy changes, and of requests that affect several targets.
 
 use crate::config;
 use crate::world::{any_binding, any_policy, any_world};
@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// A change that could be asked for; some of them are impossible.
+/// Generates a policy change. Some of the changes are invalid.
 fn any_change() -> impl Strategy<Value = Change> {
     let binding = (70u128..76).prop_map(|id| BindingId(Uuid::from_u128(id)));
     let mode = prop_oneof![Just(Mode::Enforce), Just(Mode::Observe)];
@@ -33,7 +33,8 @@ fn any_change() -> impl Strategy<Value = Change> {
     ]
 }
 
-/// The scopes of policies follow their bindings, so that saves and bindings are possible.
+/// Gives each policy the scope of its first binding and drops bindings at other scopes, so that saving and binding can
+/// succeed.
 fn consistent(facts: &mut Facts) {
     let set = &mut *facts.policies;
     for policy in &mut set.policies {
@@ -127,7 +128,7 @@ proptest! {
                 prop_assert_eq!(Some(found.mode), found.bindings.iter().map(|binding| binding.mode).max());
             }
         }
-        // A policy is told of as at the first target that it matches.
+        // A policy's finding comes from the first target that it matches.
         for (index, finding) in together.findings.iter().enumerate() {
             let first = apart.iter().find(|one| one.findings[index].holds).or(apart.first());
             prop_assert_eq!(Some(finding), first.map(|one| &one.findings[index]));

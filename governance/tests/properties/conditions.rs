@@ -1,4 +1,4 @@
-//! Conditions against counting.
+//! Property tests of policy conditions, compared with the oracle.
 
 use crate::config;
 use crate::oracle;

@@ -1,4 +1,4 @@
-//! Approvals by delegates against what the people themselves could do.
+//! Property tests of approvals by delegates.
 
 use crate::config;
 use crate::lives::Life;
@@ -17,7 +17,7 @@ use proptest::prelude::*;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// For each member whose approval they give: their own, that of someone else, or none.
+/// Generates at most one approval per member, in their own name or on someone else's behalf.
 fn any_approvals() -> impl Strategy<Value = Vec<Approval>> {
     vec(0usize..9, MEMBERS.len()).prop_map(|names| {
         let each = MEMBERS.into_iter().zip(names);
@@ -25,7 +25,8 @@ fn any_approvals() -> impl Strategy<Value = Vec<Approval>> {
     })
 }
 
-/// Delegations in force: for each member who decides for them, if someone does.
+/// Adds active delegations. `delegates[i]` is the index of member `i`'s delegate. An out-of-range index means no
+/// delegate.
 fn with_delegations(roster: &Roster, delegates: &[usize]) -> Roster {
     let each = MEMBERS.into_iter().zip(delegates);
     let delegations = each.filter_map(|(from, to)| {
@@ -47,10 +48,10 @@ proptest! {
         policy.template.allow_delegates = allowed;
         let requester = requester.map(|place| MEMBERS[place]);
         let verdict = evaluate(&policy, by.iter().copied(), requester, &roster);
-        // Each for whom someone approved could have approved.
+        // The policy would also be satisfied if the represented members had approved in person.
         let names: Vec<MemberId> = by.iter().map(|approval| approval.of).collect();
         prop_assert!(!verdict.satisfied || oracle::satisfied(&policy, &names, requester, &roster));
-        // And as many people did, none of them twice.
+        // No person who approved is counted twice.
         let acted: BTreeSet<MemberId> = by.iter().map(|approval| approval.by).collect();
         prop_assert!(verdict.counted.len() <= acted.len());
         let own: Vec<MemberId> = by.iter().filter(|approval| !approval.is_delegated()).map(|own| own.of).collect();
@@ -107,7 +108,7 @@ proptest! {
         let Some((life, _)) = Life::begin(world) else { return Ok(()) };
         let (facts, mut request) = (&life.world.facts, life.request);
         let confirmed = Some(Confirmation { by: Factor::Code, at: life.now });
-        // Someone approved already, in whichever name is meant.
+        // Start with one approval, in the first name that the member can approve in.
         if let Some(name) = request.names(MEMBERS[first], &facts.roster).first()
             && let Ok(outcome) = request.clone().review_knowing(facts, *name, Verdict::Approve, "", None, confirmed, life.now)
         {

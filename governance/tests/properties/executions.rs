@@ -1,4 +1,5 @@
-//! Nothing is sent after an acknowledgement, and a result is taken once, whatever comes in whichever order.
+//! Property tests of executions. In any order of events, nothing is sent after an acknowledgement and only one result
+//! is accepted.
 
 use crate::config;
 use chrono::TimeDelta;
@@ -6,13 +7,13 @@ use governance::execution::{Answered, CalledBack, Course, ExecutionState, Report
 use governance::samples::noon;
 use proptest::prelude::*;
 
-/// What may happen to an execution.
+/// An event in the life of an execution.
 #[derive(Clone, Copy, Debug)]
 enum Step {
-    /// An answer with a status, or none.
+    /// The executor's HTTP status, or `None` if it didn't respond.
     Answer(Option<u16>),
     Report(Report),
-    /// Time passes, in minutes.
+    /// The given number of minutes passes.
     Later(i64),
 }
 

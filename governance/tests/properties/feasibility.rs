@@ -1,4 +1,4 @@
-//! Feasibility for every requester and the impact of a change, against trying every set.
+//! Property tests of per-requester feasibility and the impact of roster changes, compared with brute force.
 
 use crate::config;
 use crate::oracle;
@@ -8,7 +8,7 @@ use governance::impact::{impact, takes};
 use governance::{Permission, Request, Roster, StateName};
 use proptest::prelude::*;
 
-/// The same roster in which one member has another standing.
+/// Generates a change to one member: their index, whether they're active, and bit masks of teams and roles.
 fn any_change() -> impl Strategy<Value = (usize, bool, u8, u8)> {
     (0usize..6, any::<bool>(), 0u8..16, 0u8..8)
 }

@@ -1,4 +1,4 @@
-//! Policies on their way through files.
+//! Property tests of exporting and applying policy files.
 
 use crate::config;
 use crate::policies::complete;
@@ -11,7 +11,7 @@ use proptest::prelude::*;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// An own action in one of its forms, if it is there.
+/// Builds a custom action. `variant` is 0 for none, 1 for critical with a schema, 2 for archived and otherwise plain.
 fn own(key: &str, form: u8) -> Option<CustomAction> {
     let body = ActionBody { key: key.to_owned(), ..ActionBody::default() };
     let schema = Some(serde_json::json!({ "required": ["plan"], "maxProperties": 2 }));
@@ -23,8 +23,8 @@ fn own(key: &str, form: u8) -> Option<CustomAction> {
     Some(CustomAction { archived: form == 2, ..body.check().unwrap() })
 }
 
-/// Facts as an organization can have them: everyone and every action that a policy names exists, every quorum asks
-/// for something, and every binding is at its policy's scope and stands once.
+/// Generates facts that a real organization could have. Every member and action that a policy names exists, no quorum
+/// is empty, and each binding is unique and at its policy's scope.
 fn any_organization() -> impl Strategy<Value = Facts> {
     (any_world(), 0u8..4, 0u8..4).prop_map(|(world, first, second)| {
         let actions = Actions::new(own("own.first", first).into_iter().chain(own("own.second", second)));
@@ -52,7 +52,7 @@ fn any_organization() -> impl Strategy<Value = Facts> {
     })
 }
 
-/// The organization after a file was applied to it.
+/// Returns the facts after the file is applied.
 fn applied(file: &PolicyFile, facts: &Facts) -> Facts {
     let mut minted = 1000;
     let changes = file.changes(facts, || {
@@ -64,7 +64,6 @@ fn applied(file: &PolicyFile, facts: &Facts) -> Facts {
     Facts { policies: applied.policies.into(), directory, ..facts.clone() }
 }
 
-/// Every template, in the order of their names.
 fn templates(facts: &Facts) -> Vec<&Template> {
     let mut all: Vec<&Template> = facts.policies.policies.iter().map(|policy| &policy.template).collect();
     all.sort_by(|a, b| a.name.cmp(&b.name));
@@ -72,7 +71,7 @@ fn templates(facts: &Facts) -> Vec<&Template> {
 }
 
 fn nothing_to_do(file: &PolicyFile, facts: &Facts) -> bool {
-    file.changes(facts, || unreachable!("nothing is created")).unwrap().changes.is_empty()
+    file.changes(facts, || unreachable!("no ID is needed if nothing is created")).unwrap().changes.is_empty()
 }
 
 proptest! {

@@ -1,4 +1,4 @@
-//! The smallest set that finishes, and its slots, against trying every set.
+//! Property tests of the smallest set of approvers that completes a quorum, compared with brute force.
 
 use crate::config;
 use crate::oracle;
@@ -18,12 +18,12 @@ fn all_satisfied(policies: &[Policy], by: &Members, requester: Option<MemberId>,
     policies.iter().all(|policy| oracle::satisfied(policy, &by, requester, roster))
 }
 
-/// The approvals of members in their own names.
+/// Returns one approval per member, each in their own name.
 fn given(members: &Members) -> BTreeSet<Approval> {
     members.iter().copied().map(Approval::from).collect()
 }
 
-/// The size of the smallest set of candidates that finishes, by trying them all.
+/// Returns the size of the smallest set of candidates that completes the quorum, by trying every subset.
 fn fewest(
     policies: &[Policy],
     approved: &Members,
@@ -37,7 +37,6 @@ fn fewest(
     finishing.map(|set| set.len()).min()
 }
 
-/// Every set of `count` out of these.
 fn sets_of(count: usize, from: &[MemberId]) -> Vec<Members> {
     (0u8..1 << from.len()).map(|mask| pick(mask, from)).filter(|set| set.len() == count).collect()
 }
@@ -54,7 +53,7 @@ fn any_requester() -> impl Strategy<Value = Option<MemberId>> {
     prop::option::weighted(0.8, prop::sample::select(&MEMBERS[..]))
 }
 
-/// Roomy enough that many finish: every policy asks modestly and is open to more.
+/// Generates policies that are easy to satisfy: no named approver is required, and the requester can approve.
 fn any_modest_policies() -> impl Strategy<Value = Vec<Policy>> {
     any_policies().prop_map(|mut policies| {
         for policy in &mut policies {
@@ -85,7 +84,7 @@ fn check_slots(
                 prop_assert!(all_satisfied(policies, &(&others | &set), requester, roster), "{:?} in {:?}", set, slot);
             }
         }
-        // Nobody who could stand here in place of one of them goes unnamed.
+        // The slot lists every member who could replace one of its proposed approvers.
         for leaves in &here {
             let mut stay = &proposed | approved;
             stay.remove(leaves);

@@ -1,4 +1,4 @@
-//! What holds throughout every course of events (docs/rules.md, sections 7 and 8).
+//! Invariants of the request lifecycle over random histories (docs/rules.md, sections 7 and 8).
 
 use crate::config;
 use crate::lives::{Act, Came, Life, any_course};
@@ -13,7 +13,7 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
 use std::collections::BTreeSet;
 
-/// What can come after each state (docs/rules.md, section 7).
+/// Returns whether the state machine allows this transition (docs/rules.md, section 7).
 fn may_follow(from: StateName, to: StateName) -> bool {
     use StateName::{Approved, Cancelled, Executing, Expired, Failed, Pending, Rejected, Succeeded};
     from == to
@@ -25,7 +25,7 @@ fn may_follow(from: StateName, to: StateName) -> bool {
         )
 }
 
-/// The event that must tell of a new state.
+/// Returns the kind of event that records a transition into `state`.
 const fn told_by(state: StateName) -> EventKind {
     match state {
         StateName::Pending => EventKind::RequestReopened,
@@ -39,14 +39,14 @@ const fn told_by(state: StateName) -> EventKind {
     }
 }
 
-/// Whether every enforced policy of the request is satisfied, by definition.
+/// Returns whether every enforced policy is satisfied, according to the oracle.
 fn quorum_holds(request: &Request, world: &World) -> bool {
     let by: Vec<MemberId> = request.approvals().map(|approval| approval.of).collect();
     let mut enforced = request.matched.iter().filter(|matched| matched.mode == Mode::Enforce);
     enforced.all(|matched| oracle::satisfied(&matched.policy, &by, Some(request.requester), &world.facts.roster))
 }
 
-/// What a review must be answered with, in the order of docs/rules.md, section 7.
+/// Returns the refusal that a review must get, if any. The checks follow the order in docs/rules.md, section 7.
 fn refusal_of_review(life: &Life, by: MemberId, verdict: Verdict) -> Option<Refusal> {
     let request = &life.request;
     let state = request.state_at(life.now);
@@ -67,7 +67,7 @@ fn refusal_of_review(life: &Life, by: MemberId, verdict: Verdict) -> Option<Refu
     }
 }
 
-/// The codes of all violations that a claim must meet, in order.
+/// Returns the violation codes that a claim must fail with, in order.
 fn obstacles(life: &Life, right_payload: bool) -> Vec<&'static str> {
     let (request, world) = (&life.request, &life.world);
     let mut codes = Vec::new();
@@ -90,7 +90,7 @@ fn obstacles(life: &Life, right_payload: bool) -> Vec<&'static str> {
     codes
 }
 
-/// What holds after every act.
+/// Checks the invariants that hold after every step.
 fn check_step(before: &Life, act: Act, came: &Came, after: &Life) -> Result<(), TestCaseError> {
     let (was, is) = (before.request.state_at(after.now), &after.request);
     prop_assert!(after.claims <= 1, "a claim is taken at most once");
@@ -220,7 +220,7 @@ proptest! {
     }
 }
 
-/// Properties say nothing about what random courses never reach.
+/// Checks the generator, since the properties prove nothing about cases that it never produces.
 #[test]
 fn the_random_courses_reach_every_state_and_every_answer() {
     let states = StateName::ALL.map(StateName::word);
@@ -265,5 +265,5 @@ fn the_random_courses_reach_every_state_and_every_answer() {
         }
     }
     let missing: Vec<_> = expected.iter().filter(|expected| !seen.contains(**expected)).collect();
-    panic!("no random course came to {missing:?}");
+    panic!("no random history reached {missing:?}");
 }

@@ -1,4 +1,4 @@
-//! Random courses of events: what people and time do to one request.
+//! Random request histories: sequences of user actions, organization changes and elapsed time.
 
 use crate::world::{
     ENVIRONMENTS, MEMBERS, ROLES, TEAMS, World, any_gated_world, any_world, changed, freeze_toggled, pick,
@@ -13,7 +13,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use uuid::Uuid;
 
-/// Somebody, often the requester.
+/// The member who performs a step.
 #[derive(Clone, Copy, Debug)]
 pub enum Who {
     Requester,
@@ -21,7 +21,6 @@ pub enum Who {
 }
 
 impl Who {
-    /// The member who is meant.
     pub fn id(self, request: &Request) -> MemberId {
         match self {
             Self::Requester => request.requester,
@@ -30,15 +29,15 @@ impl Who {
     }
 }
 
-/// One thing that happens.
+/// One step in a request's history.
 #[derive(Clone, Copy, Debug)]
 pub enum Act {
     Review(MemberId, Verdict),
-    /// An approval that names this newer request.
+    /// An approval that acknowledges the newer request with this number.
     ApproveKnowing(MemberId, u64),
-    /// An approval with neither a passkey nor a code.
+    /// An approval without step-up confirmation by passkey or code.
     ApproveUnconfirmed(MemberId),
-    /// A newer request is opened, or is the newest no more.
+    /// Sets or clears the number of the request that supersedes this one.
     Newer(Option<u64>),
     Retract(MemberId),
     Cancel(Who),
@@ -56,8 +55,8 @@ pub enum Act {
     Reconsider,
     Wait(u8),
     Activity(MemberId, bool),
-    /// The first of the approvers is deactivated.
     ApproverGone,
+    /// Replaces a member's teams (low four bits) and roles (high bits).
     Membership(MemberId, u8),
     Freeze(usize),
     FlipBinding(usize),
@@ -91,40 +90,41 @@ fn any_act() -> BoxedStrategy<Act> {
     .boxed()
 }
 
-/// A world, and what happens in it.
+/// Generates an organization and a sequence of steps for its request.
 pub fn any_course() -> impl Strategy<Value = (World, Vec<Act>)> {
     (prop_oneof![1 => any_world(), 2 => any_gated_world()], vec(any_act(), 1..40))
 }
 
-/// A request on its way.
+/// A request and its organization while a history is applied to them.
 #[derive(Clone, Debug)]
 pub struct Life {
     pub world: World,
     pub now: Timestamp,
     pub request: Request,
-    /// So many claims were given out.
+    /// The number of successful claims.
     pub claims: u32,
     next_claim: u128,
 }
 
-/// What an act came to: nothing for the request, a no, or an outcome. A refused claim is both an
-/// outcome and a no.
+/// The result of one step.
 #[derive(Debug)]
 pub enum Came {
+    /// The step produced neither an outcome nor a refusal.
     Nothing,
     Refused(Refusal),
+    /// The step produced an outcome. A claim that's refused for violations also carries its refusal.
     Out(Box<Outcome>, Option<Refusal>),
 }
 
 impl Life {
-    /// Opens the request of a world, if the gate lets it.
+    /// Opens the world's request. Returns `None` if that's refused.
     pub fn begin(world: World) -> Option<(Self, Outcome)> {
         let outcome = Request::open(world.request_input(), &world.facts, world.at).ok()?;
         let request = outcome.request.clone();
         Some((Self { now: world.at, world, request, claims: 0, next_claim: 1 }, outcome))
     }
 
-    /// Lets an act happen, and takes over what it leads to.
+    /// Performs a step and stores the updated request.
     pub fn live(&mut self, act: Act) -> Came {
         let came = self.attempt(act);
         if let Came::Out(outcome, _) = &came {

@@ -1,8 +1,8 @@
-//! What holds for every organization, policy and course of events, tried on random ones, and
-//! compared with a slow and obvious oracle.
+//! Property tests on random organizations, policies and request histories. Results are compared with a slow but
+//! obviously correct oracle.
 //!
-//! `PROPTEST_CASES` sets how many are tried. A failure prints the smallest case it could find;
-//! it belongs into the sentences of `tests/rules` then.
+//! `PROPTEST_CASES` sets the number of cases. A failure prints a minimal case. Add that case to `tests/rules` as a
+//! regression test.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod analysis;
@@ -32,7 +32,7 @@ mod world;
 
 use proptest::prelude::ProptestConfig;
 
-/// As many cases as usual, and no files left behind.
+/// Returns the default proptest configuration, without regression files.
 fn config() -> ProptestConfig {
     ProptestConfig { failure_persistence: None, ..ProptestConfig::default() }
 }

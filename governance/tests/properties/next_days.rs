@@ -1,4 +1,4 @@
-//! The picture of the week and the list of the next days against the conditions themselves.
+//! Property tests that the weekly grid and the upcoming time spans agree with a policy's conditions.
 
 use crate::config;
 use crate::world::{any_conditions, any_instant};

@@ -1,4 +1,4 @@
-//! An organization's own action decides everything as a built-in one that means the same.
+//! Property tests that a custom action behaves exactly like a built-in action with the same definition.
 
 use crate::config;
 use crate::lives::{Came, Life, any_course};
@@ -18,15 +18,15 @@ use proptest::prelude::*;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// The key of the own action.
 const OWN: &str = "own.twin";
 
-/// The built-in actions that callers run: an own one is never run by Countersign itself.
+/// Returns the built-in actions that callers run. The others are left out, because Countersign never runs a custom
+/// action itself.
 fn built_in() -> Vec<Action> {
     Action::BUILT_IN.into_iter().filter(|action| action.executor() == Executor::Caller).collect()
 }
 
-/// The own action that means the same as a built-in one.
+/// Builds a custom action with the same definition as the built-in `action`.
 fn twin(action: Action) -> (Action, Actions) {
     let body = ActionBody::from(Definition::of_built_in(action).unwrap());
     let own = ActionBody { key: OWN.to_owned(), ..body }.check().unwrap();
@@ -45,7 +45,7 @@ fn renamed(template: &Template, from: Action, to: Action) -> Template {
     }
 }
 
-/// The world in which the own action is asked for and named in the place of the built-in one.
+/// Returns the world with its built-in action replaced by a custom copy, in the request and in all policies.
 fn with_twin(world: &World) -> World {
     let (own, actions) = twin(world.action);
     let mut later = World { action: own, ..world.clone() };
@@ -56,13 +56,13 @@ fn with_twin(world: &World) -> World {
     later
 }
 
-/// A world in which any of the actions is asked for.
+/// Generates a world whose request is for any action that callers run.
 fn any_errand() -> impl Strategy<Value = World> {
     let world = prop_oneof![any_world(), any_gated_world()];
     (world, prop::sample::select(built_in())).prop_map(|(world, action)| World { action, ..world })
 }
 
-/// What is told of an outcome, with the key of the built-in action in the place of the own one.
+/// Formats an outcome for comparison, with the custom action's key replaced by the built-in key.
 fn told(outcome: &Outcome, built_in: Action) -> Vec<String> {
     let request = &outcome.request;
     let events = outcome.events().iter().map(|event| format!("{}: {:?}", event.subject, event.happening));
@@ -71,7 +71,7 @@ fn told(outcome: &Outcome, built_in: Action) -> Vec<String> {
     told.map(|text| text.replace(OWN, built_in.key())).collect()
 }
 
-/// The roster in which everyone may start break-glass.
+/// Grants the break-glass permission to every member.
 fn with_holders(roster: &Roster) -> Roster {
     let may = |role: &OrgRole| match role.id == ROLES[1] {
         true => OrgRole { permissions: [Permission::BreakGlassInitiate].into(), ..role.clone() },
@@ -86,7 +86,7 @@ fn with_holders(roster: &Roster) -> Roster {
     })
 }
 
-/// The facts with a session of the requester for this action everywhere.
+/// Returns the facts with an organization-wide break-glass session for the requester and the action.
 fn with_session(world: &World) -> Facts {
     let session = Session {
         id: BreakGlassSessionId(Uuid::nil()),
@@ -102,7 +102,7 @@ fn with_session(world: &World) -> Facts {
     Facts { roster, sessions: Sessions::new(vec![session], None), ..world.facts.clone() }
 }
 
-/// Every target that could be named.
+/// Returns every combination of project, environment and cluster that a request could target.
 fn targets(facts: &Facts) -> Vec<Target> {
     let directory = &facts.directory;
     let projects = directory.projects().map(|project| Target { project: Some(project.id), ..Target::ORGANIZATION });

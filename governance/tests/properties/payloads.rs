@@ -1,4 +1,4 @@
-//! Payloads in JSON and their canonical form.
+//! Property tests of the canonical form of JSON payloads.
 
 use super::config;
 use governance::payload::ExactJson;

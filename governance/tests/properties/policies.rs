@@ -1,4 +1,4 @@
-//! Policies on their way through the editor and the database.
+//! Property tests that policies round-trip through the editor and through storage.
 
 use crate::config;
 use crate::world::{MEMBERS, TEAMS, any_policy, any_roster};
@@ -7,7 +7,7 @@ use governance::policy::{Policy, PolicyBody};
 use governance::{OrgRole, Roster, Team};
 use proptest::prelude::*;
 
-/// The roster with every member, so that everyone whom a policy may name exists.
+/// Adds the missing `MEMBERS` to the roster, so that every member that a policy can name exists.
 pub fn complete(roster: &Roster) -> Roster {
     let first = roster.members().next().unwrap().clone();
     let missing = MEMBERS.into_iter().filter(|id| roster.member(*id).is_none());

@@ -1,4 +1,4 @@
-//! Eligibility, quorum and feasibility against their definitions.
+//! Property tests of eligibility, quorum and feasibility, compared with the oracle.
 
 use crate::config;
 use crate::oracle;

@@ -1,4 +1,4 @@
-//! What a member can approve, decided policy by policy, is what is decided request by request.
+//! Property tests that the eligibility shortcuts used for lists agree with the full check for each request.
 
 use crate::config;
 use crate::world::{MEMBERS, any_gated_world, any_policy, any_roster};

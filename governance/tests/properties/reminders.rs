@@ -1,4 +1,4 @@
-//! Whatever happens to a request, each reminder comes at most once and never before its time.
+//! Property tests that each reminder is sent at most once and never early.
 
 use crate::config;
 use crate::lives::{Life, any_course};
@@ -15,7 +15,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
-/// Reminders that a policy can be saved with.
+/// Generates valid reminder settings.
 fn any_reminders() -> impl Strategy<Value = Option<Reminders>> {
     let escalation = prop::option::of((1u32..48, prop::sample::select(&TEAMS[..])));
     (prop::option::of(1u32..24), escalation).prop_map(|(remind_after, escalation)| {
@@ -25,7 +25,7 @@ fn any_reminders() -> impl Strategy<Value = Option<Reminders>> {
     })
 }
 
-/// The policies and stages of a step.
+/// Returns the step's stage for each of its policies.
 fn reminded(step: &Step) -> Vec<ReminderStage> {
     let (policies, stage) = match step {
         Step::Remind { policies } => (policies, Stage::Reminder),

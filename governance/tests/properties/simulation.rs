@@ -1,4 +1,4 @@
-//! The simulator and replay, compared with what really happens.
+//! Property tests that the simulator and replay agree with real request handling.
 
 use crate::config;
 use crate::world::{MEMBERS, World, any_gated_world, any_policy, any_world, changed};

@@ -1,4 +1,4 @@
-//! Requests in a few words.
+//! Tests of the request summaries used in messages.
 
 use governance::evaluation::Need;
 use governance::ids::TeamId;
@@ -7,7 +7,7 @@ use governance::samples::{SECURITY, SRE, facts_with, noon, policy, request_input
 use governance::{Payload, Place, Policy, Request, Scope};
 use messages::brief::{Brief, PayloadBrief};
 
-/// A policy that only members of this team can approve.
+/// Returns an organization-wide policy that only members of `team` can approve.
 fn only_by(number: u128, name: &str, team: TeamId) -> (Policy, Place) {
     let mut policy = policy(number, name, Scope::Organization, Quorum { min_approvals: 1, ..Quorum::default() });
     policy.template.approvers = Some(Approvers { teams: [team].into(), ..Approvers::default() });

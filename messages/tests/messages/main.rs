@@ -1,4 +1,4 @@
-//! What is sent, one sentence a test.
+//! Tests of outgoing emails, Slack messages and webhooks.
 #![allow(clippy::unwrap_used, reason = "a test may fail by panicking, in helpers as well")]
 
 mod briefs;

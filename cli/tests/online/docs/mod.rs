@@ -1,4 +1,4 @@
-//! Every shell text of the documentation, copied as readers copy it.
+//! Runs every shell snippet in the documentation, as a reader would copy it.
 
 mod outcomes;
 mod reader;
@@ -13,10 +13,10 @@ use std::process::Output;
 use std::thread;
 use texts::Text;
 
-/// The options of shells: some systems end a script at the first failure, others don't.
+/// Shell options to test with. Some CI systems stop a script at the first failure, and others don't.
 const SHELLS: [&[&str]; 2] = [&["-e"], &[]];
 
-/// Whether a text runs something that needs approval.
+/// Returns whether the snippet runs something that needs approval.
 fn deploys(text: &Text) -> bool {
     text.jobs.iter().any(|job| job.contains("countersign run ") || job.contains("/claim"))
 }
@@ -24,7 +24,7 @@ fn deploys(text: &Text) -> bool {
 #[test]
 fn texts_that_deploy_do_so_only_after_an_approval() {
     let texts: Vec<Text> = texts::all().into_iter().filter(deploys).collect();
-    // Two in the README, one each in getting started, the command line and the REST API, and six recipes.
+    // The snippets are in the README, the guides and the integration recipes.
     assert_eq!(texts.len(), 12, "{:?}", texts.iter().map(|text| &text.place).collect::<Vec<_>>());
     thread::scope(|scope| {
         for text in &texts {
@@ -49,19 +49,19 @@ fn all_other_texts_work_and_stop_at_the_first_refusal() {
 
 #[test]
 fn a_commit_message_cannot_spell_out_the_token() {
-    // Kubernetes replaces `$(NAME)` in a variable by one above it.
+    // Kubernetes expands `$(NAME)` in a variable's value if `NAME` is defined above it.
     let recipe = texts::read("docs/integrations/tekton.yaml");
     let (_, below) = recipe.split_once("- name: COUNTERSIGN_TOKEN").unwrap();
     let (variables, _) = below.split_once("script:").unwrap();
     assert!(!variables.contains("$(params."), "{variables}");
-    // GitLab replaces `$NAME` in the variables that it makes of commit messages.
+    // GitLab expands `$NAME` in the variables that it creates from commit messages.
     for job in texts::all().iter().filter(|text| text.place.ends_with("gitlab-ci.yml")).flat_map(|text| &text.jobs) {
         assert!(!job.contains("$CI_COMMIT_TITLE") && !job.contains("$CI_COMMIT_MESSAGE"), "{job}");
     }
 }
 
-/// Runs a text against a server that refuses one call, by its number. Gives whether the text succeeded, what it said, and
-/// how many calls it made.
+/// Runs a snippet against a server that refuses the call with index `refused`. Returns whether the snippet succeeded,
+/// its output, and the number of calls it made.
 fn attempt(text: &Text, refused: usize) -> (bool, String, usize) {
     let mut calls = 0..;
     let stub = Stub::new(move |asked| match calls.next() {
@@ -75,7 +75,7 @@ fn attempt(text: &Text, refused: usize) -> (bool, String, usize) {
     (succeeded, format!("{outputs:?}"), stub.asked().len())
 }
 
-/// What a server answers where nothing is wrong.
+/// Returns a successful response for the call.
 fn answer(asked: &Asked) -> Reply {
     let body = match asked.line.split('?').next().unwrap_or_default() {
         "GET /api/v1/audit-events/export" => {

@@ -1,4 +1,4 @@
-//! What can become of a request, and what a text may do then.
+//! Scenarios for a request, and the behaviour that a deployment snippet must show in each.
 
 use super::reader::{self, Reader};
 use super::texts::Text;
@@ -20,11 +20,10 @@ pub enum Outcome {
     Expired,
     /// The environment is frozen when the request is opened.
     Frozen,
-    /// The environment is frozen after the approval.
     FrozenSince,
-    /// A proxy gives up on the first call of each kind, which reaches the server all the same. Approved later.
+    /// A proxy times out on the first call of each kind, which still reaches the server. The request is approved later.
     ProxyTimeout,
-    /// The server restarts during the wait. Approved later.
+    /// The server restarts during the wait. The request is approved later.
     Restart,
 }
 
@@ -39,7 +38,7 @@ impl Outcome {
         Self::Restart,
     ];
 
-    /// Runs a text and checks that it deploys exactly what it should.
+    /// Runs the snippet in this scenario. Checks that it deploys once if approved, and otherwise not at all.
     pub fn check(self, text: &Text, options: &[&str]) {
         let restart = Arc::new(AtomicBool::new(false));
         let mut gate = self.gate(restart.clone());
@@ -59,7 +58,7 @@ impl Outcome {
             assert!(succeeded, "{case}");
             assert_eq!((request.opened, request.claims, results), (1, 1, vec!["succeeded"]), "{case}");
             drop(request);
-            // The same job, run again, deploys nothing a second time.
+            // Rerunning the job must not deploy again.
             let again = text.jobs.last().map(|job| reader.start(&gate.stub.url(), options, job).wait_with_output());
             assert!(reader.deployments() <= 1, "{case}, and again: {again:?}");
         } else {
@@ -68,7 +67,8 @@ impl Outcome {
         }
     }
 
-    /// A server where this happens. It sets `restart` when it's time for one, and answers nothing until then.
+    /// Returns a server that plays this scenario. When a restart is due, the server sets `restart` and drops all
+    /// connections until the flag is cleared.
     fn gate(self, restart: Arc<AtomicBool>) -> Gate {
         let mut seen = Vec::new();
         Gate::new(move |asked, request| {
@@ -114,7 +114,7 @@ impl Outcome {
     }
 }
 
-/// Waits for a shell to end, and restarts the server when it's time.
+/// Waits for the shell to exit, and restarts the server whenever `restart` is set.
 fn finish(child: &mut Child, gate: &mut Gate, restart: &AtomicBool) {
     let began = Instant::now();
     while child.try_wait().unwrap().is_none() {

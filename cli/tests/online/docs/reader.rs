@@ -1,4 +1,4 @@
-//! A reader who runs the documentation's texts, with files of their own.
+//! Runs documentation snippets in a temporary directory with the files and variables they expect.
 
 use super::texts;
 use crate::process::Place;
@@ -7,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 
-/// Programs that tests can't run. `stand-in` runs instead.
+/// Programs that tests can't run. The `stand-in` script replaces them.
 const STAND_INS: [&str; 9] = [
     "bin/cargo",
     "bin/kubectl",
@@ -20,7 +20,7 @@ const STAND_INS: [&str; 9] = [
     "script/test",
 ];
 
-/// What recipes get from the system around them, and texts from those above them.
+/// Variables that snippets expect from their CI system or from earlier snippets.
 const VARIABLES: [(&str, &str); 17] = [
     ("COUNTERSIGN_TOKEN", "csn_secret"),
     ("TOKEN", "csn_secret"),
@@ -69,9 +69,9 @@ impl Reader {
         Self(place)
     }
 
-    /// Starts a text in a shell.
+    /// Starts a script in Bash, pointed at the server at `url`.
     pub fn start(&self, url: &str, options: &[&str], text: &str) -> Child {
-        // The demo's address, the reader's token, and folders that aren't the reader's.
+        // Replace the demo URL, the token placeholder and system directories.
         let text = text.replace("http://127.0.0.1:3000", url).replace("csn_…", "csn_secret");
         let text = text.replace("/etc/countersign/", "").replace("/etc/ssl/certs/", "");
         let path = format!("{}:{}", self.0.path("bin").display(), std::env::var("PATH").unwrap());
@@ -85,17 +85,16 @@ impl Reader {
         for name in ["COUNTERSIGN_CA_FILE", "XDG_CONFIG_HOME", "GATE_KEY", "GATE_TIMEOUT"] {
             shell.env_remove(name);
         }
-        // A group of its own, so that `stop` reaches all that it starts.
+        // Use a new process group, so that `kill_process_group` also reaches the shell's children.
         shell.process_group(0).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 
-    /// How often something was deployed.
     pub fn deployments(&self) -> usize {
         self.0.read("deployments").unwrap_or_default().lines().count()
     }
 }
 
-/// Ends a shell and all that it started.
+/// Kills the shell and every process that it started.
 pub fn stop(shell: &Child) {
     Command::new("kill").args(["-KILL", "--", &format!("-{}", shell.id())]).status().unwrap();
 }

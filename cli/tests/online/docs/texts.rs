@@ -1,22 +1,22 @@
-//! The shell texts of the documentation.
+//! Extracts shell snippets from the documentation.
 
 use serde::Deserialize;
 use std::fs;
 use std::path::{Path, PathBuf};
 use yaml_serde::{Deserializer, Value};
 
-/// Recipes without a shell text: these systems call the API themselves.
+/// Recipes without a shell script, because their systems call the API directly.
 const NO_SHELL: [&str; 3] = ["argo-rollouts.yaml", "flagger.yaml", "kargo.yaml"];
 
-/// A block of a page, or a recipe.
+/// A code block of a page, or an integration recipe.
 pub struct Text {
-    /// Such as "README.md:61".
+    /// The file and, for a code block, its line, such as `README.md:61`.
     pub place: String,
-    /// What is run, one after the other while all goes well: a block, or the jobs of a pipeline.
+    /// Scripts to run in order until one fails: a single code block, or the jobs of a pipeline.
     pub jobs: Vec<String>,
 }
 
-/// All of them.
+/// Returns every snippet that contains a shell script.
 pub fn all() -> Vec<Text> {
     let pages = names("docs").into_iter().filter(|name| name.ends_with(".md")).map(|name| format!("docs/{name}"));
     let pages = ["README.md".to_owned(), "docs/integrations/README.md".to_owned()].into_iter().chain(pages);
@@ -32,12 +32,12 @@ pub fn all() -> Vec<Text> {
     texts
 }
 
-/// A file of the repository.
+/// Reads a file by its path relative to the repository root.
 pub fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap()
 }
 
-/// The first block of a page in a language.
+/// Returns the page's first code block in the given language.
 pub fn block(page: &str, language: &str) -> String {
     fenced(page).into_iter().find(|block| block.language == language).unwrap().text
 }
@@ -46,7 +46,7 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// The names of the files in a folder, in order.
+/// Returns the sorted names of the files in a folder.
 fn names(folder: &str) -> Vec<String> {
     let files = fs::read_dir(root().join(folder)).unwrap().map(Result::unwrap);
     let files = files.filter(|file| file.file_type().unwrap().is_file());
@@ -61,7 +61,6 @@ struct Block {
     text: String,
 }
 
-/// The code blocks of a page.
 fn fenced(page: &str) -> Vec<Block> {
     let mut blocks: Vec<Block> = Vec::new();
     let mut open = false;
@@ -79,7 +78,7 @@ fn fenced(page: &str) -> Vec<Block> {
     blocks
 }
 
-/// The blocks of a page, with what each gives to a shell.
+/// Returns one snippet per code block. Blocks without a shell script have no jobs.
 fn blocks(page: &str) -> Vec<Text> {
     let text = |block: Block| {
         let jobs = match block.language.as_str() {
@@ -92,18 +91,18 @@ fn blocks(page: &str) -> Vec<Text> {
     fenced(page).into_iter().map(text).collect()
 }
 
-/// What a recipe gives to a shell.
+/// Returns the shell scripts in an integration recipe.
 fn recipe(place: &str) -> Vec<String> {
     let text = read(place);
     match Path::new(place).extension().and_then(|extension| extension.to_str()) {
         Some("yml" | "yaml") => jobs(&text),
         Some("sh") => vec![format!("set -- api production 'Fix checkout' release.yaml -- ./deploy.sh\n{text}")],
-        // Jenkinsfile: the texts between triple quotes.
+        // In a Jenkinsfile, scripts are between triple quotes.
         _ => text.split("'''").skip(1).step_by(2).map(str::to_owned).collect(),
     }
 }
 
-/// What a file in YAML gives to a shell, in order.
+/// Returns the shell scripts in a YAML file, in order.
 fn jobs(text: &str) -> Vec<String> {
     let mut found = Vec::new();
     for document in Deserializer::from_str(text) {
@@ -127,7 +126,7 @@ fn collect(value: &Value, found: &mut Vec<String>) {
     }
 }
 
-/// A script: a text, or a list of its lines.
+/// Reads a script that is either a string or a list of lines.
 fn lines(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),

@@ -1,5 +1,4 @@
-//! The rules once more, written for being obviously right, not for being fast: by listing
-//! everything that could be and looking which of it fits the words of docs/rules.md.
+//! A brute-force reference implementation of docs/rules.md. It's written to be obviously correct, not fast.
 
 mod people;
 mod places;

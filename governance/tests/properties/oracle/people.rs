@@ -1,11 +1,11 @@
-//! Eligibility and quorum (docs/rules.md, section 5), by definition.
+//! Reference implementation of eligibility and quorum (docs/rules.md, section 5).
 
 use governance::ids::MemberId;
 use governance::people::Member;
 use governance::{Permission, Policy, Roster};
 use std::collections::BTreeSet;
 
-/// Who can approve for a policy: a set that is filled rule by rule and then emptied rule by rule.
+/// Returns the members who can approve for a policy. Applies each rule that adds members, then each that removes them.
 pub fn eligible(policy: &Policy, requester: Option<MemberId>, roster: &Roster) -> BTreeSet<MemberId> {
     let template = &policy.template;
     let mut all = BTreeSet::new();
@@ -45,7 +45,7 @@ pub fn eligible(policy: &Policy, requester: Option<MemberId>, roster: &Roster) -
     all
 }
 
-/// The members whose approval counts.
+/// Returns the members whose approvals count.
 pub fn counted(
     policy: &Policy,
     approved: &[MemberId],
@@ -56,7 +56,7 @@ pub fn counted(
     eligible(policy, requester, roster).intersection(&approved).copied().collect()
 }
 
-/// Whether the quorum holds, field by field.
+/// Returns whether the approvals meet every field of the quorum.
 pub fn satisfied(policy: &Policy, approved: &[MemberId], requester: Option<MemberId>, roster: &Roster) -> bool {
     let counted = counted(policy, approved, requester, roster);
     let members: Vec<&Member> = counted.iter().map(|id| roster.member(*id).unwrap()).collect();
@@ -68,7 +68,7 @@ pub fn satisfied(policy: &Policy, approved: &[MemberId], requester: Option<Membe
         && quorum.required_org_roles.iter().all(|id| members.iter().any(|member| member.roles.contains(id)))
 }
 
-/// The most teams that members can stand for: tries each of a member's teams, and none, for each.
+/// Returns the most distinct teams that the members can represent, one team each, by trying every assignment.
 pub fn most_teams(members: &[&Member]) -> usize {
     fn best(members: &[&Member], taken: &BTreeSet<governance::ids::TeamId>) -> usize {
         let Some((first, rest)) = members.split_first() else { return taken.len() };
@@ -85,7 +85,7 @@ pub fn most_teams(members: &[&Member]) -> usize {
     best(members, &BTreeSet::new())
 }
 
-/// Whether any set of eligible members satisfies the policy: tries all of them.
+/// Returns whether some set of eligible members satisfies the policy, by trying every subset.
 pub fn can_be_satisfied(policy: &Policy, requester: Option<MemberId>, roster: &Roster) -> bool {
     let eligible: Vec<MemberId> = eligible(policy, requester, roster).into_iter().collect();
     (0u32..1 << eligible.len()).any(|mask| {

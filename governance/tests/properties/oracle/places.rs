@@ -1,11 +1,11 @@
-//! Binding resolution and the gate (docs/rules.md, sections 3 and 6), by definition.
+//! Reference implementation of binding resolution and the gate (docs/rules.md, sections 3 and 6).
 
 use governance::ids::TemplateId;
 use governance::policy::Conditions;
 use governance::{Action, Facts, Gate, Mode, Place, Target, Timestamp};
 use std::collections::BTreeMap;
 
-/// All places where a target stands.
+/// Returns every place whose bindings apply to the target.
 pub fn places(target: &Target, facts: &Facts) -> Vec<Place> {
     let mut places = vec![Place::Organization];
     places.extend(target.project.map(Place::Project));
@@ -19,7 +19,7 @@ pub fn places(target: &Target, facts: &Facts) -> Vec<Place> {
     places
 }
 
-/// The environment name that conditions compare.
+/// Returns the environment name that conditions are compared with.
 fn environment_name(target: &Target, facts: &Facts) -> Option<String> {
     if let Some(id) = target.environment {
         return facts.directory.environments().find(|e| e.id == id).map(|e| e.name.clone());
@@ -28,7 +28,7 @@ fn environment_name(target: &Target, facts: &Facts) -> Option<String> {
     facts.directory.clusters().find(|c| c.id == cluster)?.environment.clone()
 }
 
-/// Whether a target has every label that conditions ask for: its environment's own, or else its cluster's.
+/// Returns whether the target has every required label. An environment's label overrides its cluster's.
 fn labelled(conditions: &Conditions, target: &Target, facts: &Facts) -> bool {
     let value_at = |place: Place, wanted: &str| {
         let mut labels = facts.directory.labels(place).iter();
@@ -42,7 +42,7 @@ fn labelled(conditions: &Conditions, target: &Target, facts: &Facts) -> bool {
     })
 }
 
-/// The policies that match, each with the strictest mode among its bindings.
+/// Returns the matching policies, each with the strictest mode among its bindings.
 pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) -> BTreeMap<TemplateId, Mode> {
     let environment = environment_name(target, facts);
     let mut found: BTreeMap<TemplateId, Mode> = BTreeMap::new();
@@ -67,7 +67,6 @@ pub fn matched(facts: &Facts, action: Action, target: &Target, at: Timestamp) ->
     found
 }
 
-/// The built-in cluster actions.
 const CLUSTER: [&str; 8] = [
     "cluster.sync",
     "cluster.rollback",
@@ -79,7 +78,7 @@ const CLUSTER: [&str; 8] = [
     "token.issue",
 ];
 
-/// What the gate answers, with the number of violations.
+/// Returns the gate's decision and the number of violations.
 pub fn gate(facts: &Facts, action: Action, target: &Target, reason: &str, at: Timestamp) -> (Gate, usize) {
     let matched = matched(facts, action, target, at);
     let enforced = || matched.iter().filter(|(_, mode)| **mode == Mode::Enforce).map(|(id, _)| *id);

@@ -1,11 +1,11 @@
-//! Conditions (docs/rules.md, section 4), by counting.
+//! Reference implementation of time and environment conditions (docs/rules.md, section 4).
 
 use chrono::{LocalResult, NaiveDate, NaiveDateTime, TimeDelta, TimeZone, Timelike};
 use governance::Timestamp;
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday};
 use governance::zone::Tz;
 
-/// Whether the conditions hold, but for labels.
+/// Returns whether the conditions hold, ignoring labels.
 pub fn holds(conditions: &Conditions, at: Timestamp, environment: Option<&str>, zone: Tz) -> bool {
     let environment_holds = conditions.environments.is_empty()
         || environment
@@ -23,8 +23,8 @@ pub fn holds(conditions: &Conditions, at: Timestamp, environment: Option<&str>, 
     environment_holds && time_holds
 }
 
-/// The local time of an instant, found backwards: of all local times near it, the one that the
-/// zone takes for this instant. The zone is read by another library, from data that agree for the zones of these tests.
+/// Finds the local time by testing which nearby local time maps back to `at`. Uses `chrono_tz` as an independent
+/// source, whose data agrees with ours for the zones in these tests.
 fn local(at: Timestamp, zone: Tz) -> NaiveDateTime {
     let zone: chrono_tz::Tz = zone.name().parse().unwrap();
     let candidates = (-15 * 4..=15 * 4).map(|quarters| at.naive_utc() + TimeDelta::minutes(15 * quarters));
@@ -39,14 +39,14 @@ fn local(at: Timestamp, zone: Tz) -> NaiveDateTime {
     found[0]
 }
 
-/// The weekday, by counting days from a known Monday.
+/// Computes the weekday by counting days from a known Monday.
 fn weekday(local: NaiveDateTime) -> Weekday {
     let monday = NaiveDate::from_ymd_opt(2024, 1, 1).unwrap();
     let day = (local.date() - monday).num_days().rem_euclid(7);
     Weekday::ALL[usize::try_from(day).unwrap()]
 }
 
-/// Whether an hour is met when going round the clock from the start to the end.
+/// Returns whether `hour` is in the range, by stepping around the clock from its start to its end.
 fn inside(hours: Hours, hour: u32) -> bool {
     let mut clock = u32::from(hours.start());
     loop {

@@ -1,7 +1,7 @@
-//! Small random organizations: up to 6 members in 4 teams with 3 roles, random policies, bound
-//! at random places of two projects and two clusters.
+//! Generators of small random organizations. Each has up to 6 members, 4 teams, 3 roles, 2 projects, 2 clusters, and
+//! randomly bound policies.
 //!
-//! The larger strategies are boxed: the trees by which proptest shrinks them would fill the stack.
+//! The larger strategies are boxed, because their shrink trees would overflow the stack.
 
 mod policies;
 
@@ -31,7 +31,8 @@ const fn id(number: u128) -> Uuid {
 pub const MEMBERS: [MemberId; 6] =
     [MemberId(id(1)), MemberId(id(2)), MemberId(id(3)), MemberId(id(4)), MemberId(id(5)), MemberId(id(6))];
 pub const TEAMS: [TeamId; 4] = [TeamId(id(11)), TeamId(id(12)), TeamId(id(13)), TeamId(id(14))];
-/// May open and review; may nothing; may open and manage.
+/// The first role can open and review requests, the second can start break-glass, and the third can open and manage
+/// requests.
 pub const ROLES: [OrgRoleId; 3] = [OrgRoleId(id(21)), OrgRoleId(id(22)), OrgRoleId(id(23))];
 const ZONES: [Tz; 7] = [
     Tz::UTC,
@@ -56,7 +57,7 @@ pub const PLACES: [Place; 8] = [
     Place::Cluster(CLUSTERS[1]),
 ];
 
-/// An organization, and something that is asked for in it.
+/// A random organization, with the requester, action, target and time of one request.
 #[derive(Clone, Debug)]
 pub struct World {
     pub facts: Facts,
@@ -67,7 +68,7 @@ pub struct World {
 }
 
 impl World {
-    /// The request as it is asked for, with a reason.
+    /// Returns the input that opens this world's request, with a reason.
     pub fn request_input(&self) -> RequestInput {
         RequestInput {
             id: RequestId(id(90)),
@@ -86,12 +87,12 @@ impl World {
     }
 }
 
-/// The members of `all` whose bit is set.
+/// Returns the items of `all` whose bit is set in `mask`.
 pub fn pick<T: Copy + Ord>(mask: u8, all: &[T]) -> BTreeSet<T> {
     all.iter().enumerate().filter(|(i, _)| mask & (1 << i) != 0).map(|(_, value)| *value).collect()
 }
 
-/// Mostly none, sometimes some.
+/// Generates a mask with `bits` bits that is usually zero.
 fn few(bits: u32) -> impl Strategy<Value = u8> {
     prop_oneof![3 => Just(0u8), 1 => (0..bits).prop_map(|bit| 1 << bit), 1 => 0u8..(1 << bits)]
 }
@@ -162,7 +163,7 @@ fn labels(all: &[(&str, &str)]) -> Labels {
     all.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
 }
 
-/// An action with a target that suits it.
+/// Generates an action with a valid target.
 fn any_errand() -> impl Strategy<Value = (Action, Target)> {
     let at = |project: usize, environment: usize| Target {
         project: Some(PROJECTS[project]),
@@ -193,7 +194,7 @@ fn any_errand() -> impl Strategy<Value = (Action, Target)> {
     })
 }
 
-/// Three policies and up to five bindings; sometimes a freeze.
+/// Generates a world with three policies, up to five bindings and sometimes a freeze.
 pub fn any_world() -> BoxedStrategy<World> {
     let policies = (any_policy(0), any_policy(1), any_policy(2));
     let bindings = (vec(any_binding(0, 3), 0..=5), prop::sample::select(&ZONES[..]));
@@ -223,8 +224,8 @@ pub fn any_world() -> BoxedStrategy<World> {
         .boxed()
 }
 
-/// A world in which requests come far more often than by chance: the requester may open one, and
-/// the first policy gates everything with a modest quorum that everyone may complete.
+/// Generates a world in which requests usually become pending. Every member can open and review requests, and the first
+/// policy applies everywhere with a small quorum.
 pub fn any_gated_world() -> BoxedStrategy<World> {
     (any_world(), 1u32..3, 0u32..3, 0usize..2)
         .prop_map(|(mut world, approvals, teams, bindings)| {
@@ -251,7 +252,7 @@ pub fn any_gated_world() -> BoxedStrategy<World> {
         .boxed()
 }
 
-/// The same roster in which one member is changed.
+/// Returns a copy of the roster with `change` applied to one member.
 pub fn changed(roster: &Roster, id: MemberId, change: impl FnOnce(&mut Member)) -> Roster {
     let mut members: Vec<Member> = roster.members().cloned().collect();
     if let Some(member) = members.iter_mut().find(|member| member.id == id) {
@@ -260,7 +261,7 @@ pub fn changed(roster: &Roster, id: MemberId, change: impl FnOnce(&mut Member)) 
     Roster::new(members, roster.teams().cloned(), roster.roles().cloned())
 }
 
-/// The same directory in which one environment is frozen, or no longer.
+/// Returns a copy of the directory with one environment's freeze toggled.
 pub fn freeze_toggled(directory: &Directory, id: EnvironmentId, at: Timestamp) -> Directory {
     let mut environment = directory.environment(id).unwrap().clone();
     environment.freeze = match environment.freeze {

@@ -1,4 +1,4 @@
-//! Random policies with their conditions, quorums and bindings, and random instants.
+//! Generators of random policies, conditions, quorums, bindings and instants.
 
 use super::{MEMBERS, PLACES, ROLES, TEAMS, ZONES, few, id, pick};
 use chrono::TimeDelta;
@@ -30,7 +30,7 @@ pub fn any_conditions() -> BoxedStrategy<Conditions> {
         .boxed()
 }
 
-/// Some of the values that environments and clusters have, spelled in another way.
+/// Builds label conditions from bit masks. Some differ in case from the labels in the directory.
 fn required(tiers: u8, teams: u8) -> RequiredLabels {
     let labels = [("tier", pick(tiers, &["Critical", "standard"])), ("Team", pick(teams, &["payments"]))];
     let labels: BTreeMap<_, _> = labels.into_iter().filter(|(_, values)| !values.is_empty()).collect();
@@ -49,7 +49,7 @@ pub fn any_quorum() -> impl Strategy<Value = Quorum> {
     )
 }
 
-/// A policy with this number.
+/// Generates a policy whose ID and name derive from `number`.
 pub fn any_policy(number: u128) -> BoxedStrategy<Policy> {
     let approvers = prop::option::of((few(6), few(4), few(3)));
     let actions = prop_oneof![2 => Just(0u8), 1 => 0u8..8];
@@ -82,7 +82,7 @@ pub fn any_policy(number: u128) -> BoxedStrategy<Policy> {
         .boxed()
 }
 
-/// A binding with this number of one of the first `policies` policies.
+/// Generates a binding for one of the first `policies` policies. Its ID derives from `number`.
 pub fn any_binding(number: u128, policies: u128) -> impl Strategy<Value = Binding> {
     let place = prop_oneof![1 => Just(Place::Organization), 2 => prop::sample::select(&PLACES[..])];
     let mode = prop_oneof![3 => Just(Mode::Enforce), 1 => Just(Mode::Observe)];
@@ -94,7 +94,7 @@ pub fn any_binding(number: u128, policies: u128) -> impl Strategy<Value = Bindin
     })
 }
 
-/// Instants over the years, many of them around the hours at which clocks change.
+/// Generates instants from 2010 to 2034, many of them near clock changes.
 pub fn any_instant() -> impl Strategy<Value = Timestamp> {
     let anywhere = (1_262_304_000i64..2_051_222_400).prop_map(|second| Timestamp::from_timestamp(second, 0).unwrap());
     let changes: Vec<Timestamp> = [

@@ -1,4 +1,4 @@
-//! Letters about accounts.
+//! Tests of account emails.
 
 use super::BASE;
 use governance::samples::noon;
@@ -10,7 +10,7 @@ fn written(news: &AccountNews) -> Letter {
     account_letter(news, BASE)
 }
 
-/// One of each kind; what people wrote is `text`.
+/// Returns one account notification of each kind, with `text` in every user-supplied field.
 fn all(text: &str) -> Vec<AccountNews> {
     let url = || format!("{BASE}/login/reset-password/abc");
     vec![

@@ -1,4 +1,4 @@
-//! Letters.
+//! Tests of notification emails.
 
 mod account;
 
@@ -77,7 +77,7 @@ fn decided(number: u64) -> News {
     }
 }
 
-/// What came of request 42, told to who opened it.
+/// Returns the notification that tells the requester about the outcome of request 42.
 fn became(happening: &Happening, actor: &str, state: StateName) -> News {
     let deed = Some(Deed { actor, happening });
     let notice =
@@ -261,7 +261,7 @@ fn letters_that_belong_together_have_the_same_subject_and_begin_with_what_happen
 fn what_became_of_it_stands_in_the_same_thread() {
     let (sentence, why) = ("Approved by Ana. No action needed", "Your approval was requested");
     let handled = News { handled: true, sentence: sentence.into(), why: Some(why.into()), ..waiting(42) };
-    // It was carried out since, and failed: that is told to others.
+    // The request has since run and failed, but this recipient is only notified of the approval.
     let handled = News { fate: Some("was approved"), request: request(42, StateName::Failed), ..handled };
     insta::assert_snapshot!(shown(&Tidings::News(handled.clone())));
     let thread = |news: News| written(&Tidings::News(news)).thread.unwrap();
@@ -338,7 +338,7 @@ fn break_glass_is_not_to_be_taken_for_something_usual() {
 
 #[test]
 fn alerts_of_a_session_stand_in_one_thread_and_their_subjects_say_what_happened() {
-    let Tidings::Alert(started) = alert("Checkout is down") else { panic!("an alert") };
+    let Tidings::Alert(started) = alert("Checkout is down") else { panic!("expected an alert") };
     let happening = Happening::BreakGlassReviewOverdue { due: noon() };
     let (kind, sentence) = (Some(happening.kind()), happening.sentence());
     let event = EventView { actor: None, kind, sentence, ..started.event.clone() };
@@ -355,7 +355,7 @@ fn alerts_of_a_session_stand_in_one_thread_and_their_subjects_say_what_happened(
 #[test]
 fn a_bypass_is_told_with_both_reasons() {
     let bypass = |policies: &[&str], freezes: &[&str]| {
-        let Tidings::Alert(AlertNews { event, session, .. }) = alert("") else { panic!("an alert") };
+        let Tidings::Alert(AlertNews { event, session, .. }) = alert("") else { panic!("expected an alert") };
         let named = |name: &&str| PolicyRef { id: TemplateId(Uuid::nil()), name: (*name).into(), version: 2 };
         let happening = Happening::BreakGlassBypassed {
             session: event.session.as_ref().unwrap().id,
@@ -425,7 +425,7 @@ fn nothing_is_loaded_from_elsewhere_and_no_link_decides() {
     }
 }
 
-/// Texts of every character that is hidden, among others.
+/// Generates text that mixes invisible characters with ordinary ones.
 fn with_hidden() -> impl Strategy<Value = String> {
     let hidden: Vec<char> = ('\0'..=char::MAX).filter(|c| is_hidden(*c)).collect();
     let one = prop_oneof![proptest::sample::select(hidden), Just('a'), Just('\n')];

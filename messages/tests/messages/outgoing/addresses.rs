@@ -1,4 +1,4 @@
-//! Which addresses webhooks may call.
+//! Tests of which IP addresses webhooks can call (SSRF protection).
 
 use messages::outgoing::{Network, may_call};
 use proptest::prelude::*;
@@ -103,7 +103,7 @@ fn addresses_that_are_not_of_the_public_internet_may_not() {
         ("fec0::1", "site-local"),
         ("feff::1", "site-local"),
         ("ff02::1", "multicast"),
-        // Nobody has handed these out.
+        // Unassigned ranges.
         ("0:0:0:1::1", "reserved"),
         ("64:ff9b:2::1", "reserved"),
         ("1fff::1", "reserved"),
@@ -116,7 +116,7 @@ fn addresses_that_are_not_of_the_public_internet_may_not() {
     }
 }
 
-/// The forms in which an IPv6 address carries an IPv4 address.
+/// Returns every IPv6 form that embeds this IPv4 address.
 fn forms(v4: Ipv4Addr) -> Vec<Ipv6Addr> {
     let [a, b, c, d] = v4.octets().map(u16::from);
     let (high, low) = ((a << 8) | b, (c << 8) | d);
@@ -127,7 +127,7 @@ fn forms(v4: Ipv4Addr) -> Vec<Ipv6Addr> {
         Ipv6Addr::new(0x64, 0xff9b, 0, 0, 0, 0, high, low),
         Ipv6Addr::new(0x2002, high, low, 0, 0, 0, 0, 1),
         Ipv6Addr::new(0x2002, high, low, 9, 0x808, 0x808, 0x808, 0x808),
-        // Server, then client; the other one is public.
+        // Teredo, with the address as the server and then as the client. The other address is public.
         Ipv6Addr::new(0x2001, 0, high, low, 0, 0, !0x808, !0x808),
         Ipv6Addr::new(0x2001, 0, 0x808, 0x808, 0, 0, !high, !low),
     ]
@@ -174,7 +174,7 @@ fn what_the_configuration_allows_may_be_called_and_no_more() {
 
 #[test]
 fn both_addresses_of_a_teredo_address_must_be_allowed() {
-    let teredo = "2001:0:0a00:0001::f5ff:fffd"; // 10.0.0.1, and 10.0.0.2 turned over
+    let teredo = "2001:0:0a00:0001::f5ff:fffd"; // Server 10.0.0.1, client 10.0.0.2 (bits inverted).
     assert!(because(teredo, &[]).is_some());
     assert!(because(teredo, &["10.0.0.1"]).is_some());
     assert!(because(teredo, &["10.0.0.2"]).is_some());
@@ -207,7 +207,7 @@ fn a_refusal_names_the_address_and_the_reason() {
 }
 
 proptest! {
-    /// The standard library knows some of the kinds on its own.
+    /// The standard library serves as an independent check for the ranges that it knows.
     #[test]
     fn what_the_standard_library_calls_special_is_refused(bits: u32) {
         let v4 = Ipv4Addr::from(bits);

@@ -1,5 +1,5 @@
-//! Approvals by the draft of CDEvents 0.6.0, held against what its schemas say (cdevents/spec, `schemas/approval*.json`):
-//! no object has other keys than these.
+//! Tests of approval events against the CDEvents 0.6.0 draft (`schemas/approval*.json` in cdevents/spec). Its schemas
+//! allow no keys besides those listed here.
 
 use super::cloud_events::{of_request, organization};
 use governance::event::{EventKind, Happening};
@@ -25,7 +25,7 @@ fn keys(object: &Value) -> Vec<&str> {
     keys
 }
 
-/// The body about a request that Ana acted on.
+/// Returns the webhook body for an event that Ana caused on a request.
 fn body(happening: &Happening) -> Value {
     let event = EventView { actor: Some(Ref::new(ANA.0, "Ana")), ..of_request(happening) };
     cloud_event(&event, &organization(), "https://cs.example.com", CdEventsVersion::V06)
@@ -74,7 +74,7 @@ fn every_event_about_an_approval_has_what_the_schemas_want_and_nothing_else() {
         let target = format!("https://cs.example.com/settings/environments/{}", PRODUCTION.0);
         assert_eq!(told["resourceTargetUrl"], json!(target));
         assert_eq!(data["context"]["specversion"], "0.6.0-draft");
-        // CloudEvents binding: the envelope repeats the context.
+        // The CloudEvents binding requires the envelope to repeat the context.
         assert_eq!(data["context"]["type"], json!(format!("dev.cdevents.approval.{word}.0.1.0")));
         for (outer, inner) in [("id", "id"), ("source", "source"), ("type", "type"), ("time", "timestamp")] {
             assert_eq!(body[outer], data["context"][inner]);

@@ -1,4 +1,4 @@
-//! What is sent to webhooks: CloudEvents 1.0, with CDEvents' types for approvals.
+//! Tests of webhook bodies: CloudEvents 1.0, with CDEvents types for approvals.
 
 use governance::Scope;
 use governance::event::{EventKind, Happening};
@@ -23,7 +23,7 @@ pub(super) fn organization() -> OrganizationRef {
     }
 }
 
-/// As the store makes it of what is stored.
+/// Builds the event view in the same way as the store.
 fn event(happening: &Happening, subject: &str) -> EventView {
     let mut stored = serde_json::to_value(happening).unwrap();
     EventView {

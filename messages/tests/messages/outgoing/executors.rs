@@ -1,4 +1,4 @@
-//! What is sent to executors, and where to.
+//! Tests of executor settings, request bodies and retries.
 
 use super::cloud_events::organization;
 use chrono::TimeDelta;

@@ -1,4 +1,4 @@
-//! What leaves for webhooks.
+//! Tests of the messages sent to webhooks and executors.
 
 mod addresses;
 mod cdevents;

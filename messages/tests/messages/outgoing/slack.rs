@@ -1,4 +1,4 @@
-//! What is sent to chat: Block Kit for an incoming webhook.
+//! Tests of chat messages, which are sent as Block Kit to an incoming webhook.
 
 use governance::evaluation::Need;
 use governance::event::{Happening, MemberRef};
@@ -124,7 +124,7 @@ fn shown(event: &EventView, request: Option<&Brief>) -> String {
     serde_json::to_string_pretty(&told(event, request)).unwrap()
 }
 
-/// What a message says where blocks are not read.
+/// Returns the text that clients show if they don't render blocks.
 fn plain(event: &EventView, request: &Brief) -> String {
     told(event, Some(request))["text"].as_str().unwrap().to_owned()
 }
@@ -365,7 +365,7 @@ fn the_default_events_are_a_filter_in_its_kept_form() {
     assert_eq!(kept, default);
 }
 
-/// Every text of a message with its limit.
+/// Checks every text in the message against its length limit.
 fn within_limits(message: &Value) -> Result<(), TestCaseError> {
     let count = |value: &Value| value.as_str().unwrap().chars().count();
     let text = message["text"].as_str().unwrap();

@@ -1,4 +1,4 @@
-//! What the doors take for webhooks, and what is told of changing them.
+//! Tests of webhook input validation, and of the audit events for webhook changes.
 
 use governance::FieldErrors;
 use governance::event::{Actor, Alert, Event, EventKind, Happening};

@@ -1,4 +1,4 @@
-//! Actions and what they are aimed at (docs/rules.md, section 2).
+//! Tests of the built-in actions and their targets (docs/rules.md, section 2).
 
 use governance::action::{Actions, Executor};
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
@@ -59,7 +59,7 @@ fn countersign_executes_five_actions_itself_and_leaves_the_others_to_the_caller(
     assert_eq!(own, expected);
 }
 
-/// A second project with an environment of its own, and a second cluster.
+/// Returns the sample directory plus project `web` and cluster `us-1`, a target in `web`, and the new cluster's id.
 fn with_web() -> (Directory, Target, ClusterId) {
     let (web, live, us_1) =
         (ProjectId(Uuid::from_u128(42)), EnvironmentId(Uuid::from_u128(53)), ClusterId(Uuid::from_u128(62)));
@@ -92,7 +92,7 @@ fn each_action_needs_a_target_of_its_kind() {
     let cluster = Target { cluster: Some(EU_1), ..organization };
     let fits = |action: &str, target: &Target| directory.check(action.parse().unwrap(), target).is_ok();
     let table: [(&str, [bool; 5]); 5] = [
-        // organization, project, staging (on no cluster), production (on eu-1), cluster
+        // Columns: organization, project, staging (on no cluster), production (on eu-1), cluster.
         ("release.deploy", [false, false, true, true, false]),
         ("environment.freeze", [false, false, true, true, false]),
         ("project.delete", [false, true, false, false, false]),

@@ -1,4 +1,4 @@
-//! Findings about a set of policies, one table for each, and the sentences of a comparison.
+//! Tests of policy analysis: the findings about a set of policies, and the comparison of two policy versions.
 
 use crate::cast::change_member;
 use governance::analysis::{Change, PolicyFlaw, compare, compare_within, findings, findings_within};
@@ -26,7 +26,7 @@ fn named(names: &[&str]) -> Conditions {
     Conditions { environments: names.iter().map(|name| (*name).to_owned()).collect(), ..Conditions::default() }
 }
 
-/// Flaw, policy and other policy of everything found.
+/// Returns each finding as its flaw, its policy's name and the related policy's name.
 fn found(facts: &Facts) -> Vec<(PolicyFlaw, String, Option<String>)> {
     let all = findings(facts, noon()).into_iter();
     all.map(|finding| (finding.code, finding.policy.name, finding.other.map(|other| other.name))).collect()
@@ -71,7 +71,7 @@ fn a_policy_that_no_request_can_match_where_it_is_bound_is_never_active() {
     let scaling = with(policy(1, "Gate", Scope::Environment, asking(1)), |t| {
         t.actions = BTreeSet::from([Action::ClusterScale]);
     });
-    // Clusters host any environment that is not hosted yet, so this one can be asked for.
+    // Any cluster can be the target for an environment without a cluster, so this policy can match.
     assert_eq!(found(&facts_with([(scaling.clone(), Place::Environment(STAGING))])), []);
     let mut facts = facts_with([(scaling, Place::Environment(STAGING))]);
     facts.directory = Directory::new(facts.directory.projects().cloned(), facts.directory.environments().cloned(), []);
@@ -172,7 +172,7 @@ fn a_stricter_policy_at_every_place_shadows_the_laxer_one() {
 
 #[test]
 fn of_two_that_shadow_each_other_one_stays() {
-    // Everyone who may review, or everyone by name: the same people as things are.
+    // With this roster, the default approvers and the two listed roles are the same people.
     let everyone = Approvers {
         org_roles: [governance::samples::MEMBER, governance::samples::OWNER].into(),
         ..Approvers::default()
@@ -197,7 +197,7 @@ fn a_policy_is_not_shadowed_where_it_is_bound_and_the_other_one_is_not() {
     assert_eq!(found(&facts), []);
 }
 
-/// What the change is, and the sentences.
+/// Returns the direction of the change, and the example sentences for "weaker" and "stronger".
 fn compared(old: &Policy, new: &Policy, place: Place) -> (Change, Option<String>, Option<String>) {
     let facts = facts_with([(old.clone(), place)]);
     let found = compare(&old.template, &new.template, &[place], &facts, noon());
@@ -262,7 +262,7 @@ fn other_fields_can_make_up_for_each_other_and_then_nothing_changes() {
     let lead = of(&|t| t.quorum.required_org_roles = BTreeSet::from([TECH_LEAD]));
     let ana = of(&|t| t.quorum.required_user_ids = BTreeSet::from([ANA]));
     assert_eq!(compared(&lead, &ana, at), same);
-    // Members of two teams are two members.
+    // Two distinct teams imply two approvals.
     let teams = of(&|t| t.quorum.min_distinct_teams = 2);
     let only_teams = of(&|t| t.quorum = Quorum { min_approvals: 0, min_distinct_teams: 2, ..Quorum::default() });
     assert_eq!(compared(&teams, &only_teams, at), same);
@@ -388,7 +388,7 @@ fn a_requester_who_may_ask_is_found_among_approvers_who_may_not() {
 
 #[test]
 fn where_no_look_is_left_nothing_is_called_the_same_or_shadowed() {
-    // Members of two teams are two members; only a search tells.
+    // Two distinct teams imply two approvals, but only a search can show that.
     let of = |quorum| policy(1, "Gate", Scope::Environment, quorum);
     let teams = of(Quorum { min_approvals: 2, min_distinct_teams: 2, ..Quorum::default() });
     let only_teams = of(Quorum { min_approvals: 0, min_distinct_teams: 2, ..Quorum::default() });

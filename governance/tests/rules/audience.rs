@@ -1,4 +1,4 @@
-//! Who hears of what happens to a request.
+//! Tests of which members are notified about a request's events.
 
 use crate::cast::{
     approvals, approve, approved_by, at, change_member, deactivate, everywhere, leave, needs, needs_with, only, opened,
@@ -21,18 +21,18 @@ fn set(members: &[MemberId]) -> Members {
     members.iter().copied().collect()
 }
 
-/// Who hears of an outcome, when those acted who are named in its events.
+/// Returns the audience of an outcome, treating the actors of its events as the acting members.
 fn heard(before: Option<&Request>, outcome: &Outcome, facts: &Facts) -> Audience {
     let acting = outcome.events().iter().filter_map(|event| event.actor.member_id()).collect();
     audience(before, outcome, &acting, &Members::new(), &facts.roster)
 }
 
-/// Whom it waits for after an outcome that changes that.
+/// Returns the members whose approval is awaited. Panics if the outcome didn't change them.
 fn waiting(heard: &Audience) -> &Members {
     &heard.waiting.as_ref().unwrap().on
 }
 
-/// Who is told what: kind, kind of the event, members.
+/// Returns each notification as its kind, its event's kind and its recipients.
 fn news(heard: &Audience, outcome: &Outcome) -> Vec<(NotificationKind, EventKind, Members)> {
     let told = heard.news.iter();
     told.map(|news| (news.kind, outcome.events()[news.event].happening.kind(), news.to.clone())).collect()
@@ -80,7 +80,7 @@ fn a_requester_who_can_finish_it_has_it_waiting() {
 
 #[test]
 fn only_those_who_fill_an_open_place_are_told_that_it_waits() {
-    // Two approvals from two teams, one of SRE and one of a tech-lead: Ana, and one of the others.
+    // The quorum needs two teams, including SRE and a tech lead. That means Ana plus one other member.
     let facts = facts();
     assert_eq!(opened(&facts).waits_for(&facts.roster), set(&[ANA, BO, CY, DI]));
     let request = approved_by(&facts, &[BO]);
@@ -152,7 +152,7 @@ fn what_follows_at_once_from_an_act_is_not_told_to_whose_act_it_was() {
     let before = approved_by(&facts, &[ANA]);
     let claim =
         before.clone().claim(&facts, Actor::System, ClaimId(Uuid::nil()), payload::digest(None), noon()).unwrap();
-    // Ana's approval completed it, and Countersign carries it out at once.
+    // Ana's approval completes the quorum, and Countersign runs the request immediately.
     let heard = audience(Some(&before), &claim.outcome, &set(&[ANA]), &Members::new(), &facts.roster);
     assert_eq!(news(&heard, &claim.outcome), [(NotificationKind::Decided, EventKind::RequestClaimed, set(&[EL]))]);
 }
@@ -235,7 +235,7 @@ fn that_it_expires_soon_is_told_to_the_requester_and_to_those_who_can_still_fini
     let mut facts = facts();
     let request = approved_by(&facts, &[BO]);
     let told = |now: &str, facts: &Facts| expiring(&request, &facts.settings, &facts.roster, at(now));
-    // Pending until noon of the 14th.
+    // The request is pending until noon on 14 January.
     assert_eq!(told("2026-01-13T12:00:00Z", &facts), None, "a day is left");
     assert_eq!(told("2026-01-13T12:00:01Z", &facts), Some(set(&[ANA, EL])));
     assert_eq!(told("2026-01-14T12:00:00Z", &facts), None, "it is expired");

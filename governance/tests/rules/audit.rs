@@ -1,4 +1,4 @@
-//! The audit log's chain: each way to tamper with a log is found, and named.
+//! Tests of the audit log's hash chain: each kind of tampering is detected and classified.
 
 use chrono::TimeDelta;
 use governance::audit::{
@@ -37,12 +37,12 @@ fn entry(organization: OrganizationId, sequence: u64) -> SealedEntry {
         session: None,
         detail: json!({ "verdict": "approve", "comment": format!("fine – {sequence}") }),
         prominent: false,
-        // A log that began before there were salts has both versions.
+        // A log that predates salts contains events of both versions.
         seal: if sequence.is_multiple_of(2) { Seal::Salted(Hash([8; 32])) } else { Seal::Plain },
     }
 }
 
-/// Stores entries one after the other, as the log does.
+/// Links the entries into a hash chain, as the audit log does.
 fn chained(entries: impl IntoIterator<Item = SealedEntry>) -> Vec<Row> {
     let mut last = Hash::GENESIS;
     let row = |entry: SealedEntry| {
@@ -82,7 +82,7 @@ fn header(rows: &[Row]) -> Header {
     }
 }
 
-/// Verifies these rows as an export whose header was made from the true log.
+/// Verifies the rows as an export whose header comes from the untampered log.
 fn exported(rows: &[Row]) -> Result<Intact, Fault> {
     let mut verifier = Verifier::new(&header(&log()), key().public(), Vec::new())?;
     for (entry, hash) in rows {
@@ -91,7 +91,7 @@ fn exported(rows: &[Row]) -> Result<Intact, Fault> {
     verifier.finish()
 }
 
-/// Verifies these rows as the server does, with the count that the organization has.
+/// Verifies the rows as the server does, against the organization's event count.
 fn stored(rows: &[Row]) -> Result<(), Fault> {
     let mut chain = Chain::start(NORTHWIND);
     chain.check(rows)?;
@@ -103,7 +103,7 @@ fn named<T: std::fmt::Debug>(result: Result<T, Fault>) -> (FaultKind, u64) {
     (fault.kind, fault.sequence)
 }
 
-/// What both ways say of a log that was tampered with.
+/// Tampers with the log and returns the fault. Asserts that export and database verification agree.
 fn found(tamper: impl Fn(&mut Vec<Row>)) -> (FaultKind, u64) {
     let mut rows = log();
     tamper(&mut rows);
@@ -112,14 +112,13 @@ fn found(tamper: impl Fn(&mut Vec<Row>)) -> (FaultKind, u64) {
     stored
 }
 
-/// Gives every row the number of its place: what must be done to hide a gap or a double.
+/// Renumbers the rows by position, as an attacker would to hide a gap or a duplicate.
 fn renumber(rows: &mut [Row]) {
     for (row, sequence) in rows.iter_mut().zip(1..) {
         row.0.sequence = sequence;
     }
 }
 
-/// An event that never happened.
 fn forged(sequence: u64) -> SealedEntry {
     SealedEntry { id: EventId(Uuid::from_u128(0xf)), actor: Some(BO), ..entry(NORTHWIND, sequence) }
 }
@@ -173,13 +172,13 @@ fn an_edit_with_a_hash_of_its_own_is_found_at_the_next_event() {
     assert_eq!(found(edit), (FaultKind::Edited, 51));
 }
 
-/// The event with other words, as an erasure leaves it.
+/// Replaces the event's subject and detail, as an erasure does.
 fn erased(row: &mut Row, key: &SigningKey) {
     let new_id = EventId(Uuid::from_u128(0xe));
     row.0 = row.0.clone().erased("Erased person 1".to_owned(), json!({ "verdict": "approve" }), new_id, key);
 }
 
-/// The same erased event with the signature of a key.
+/// Signs an erased event again with `key`.
 fn signed_by(entry: &SealedEntry, key: &SigningKey) -> SealedEntry {
     entry.clone().erased(entry.subject.clone(), entry.detail.clone(), entry.id, key)
 }
@@ -187,7 +186,7 @@ fn signed_by(entry: &SealedEntry, key: &SigningKey) -> SealedEntry {
 #[test]
 fn erased_words_leave_the_log_intact_and_are_counted() {
     let mut rows = log();
-    // The first is of version 2, the second of version 1 and erased twice.
+    // Row 49 has version 2. Row 50 has version 1 and is erased twice.
     for row in [49, 50, 50, 99] {
         erased(&mut rows[row], &key());
     }
@@ -228,7 +227,7 @@ fn who_has_no_key_cannot_erase_and_nobody_can_change_more_than_words() {
         };
         assert_eq!(found(row, &other), (FaultKind::Edited, sequence));
     }
-    // Who did what and when is still covered as it was recorded, even if the key signs something else.
+    // The original digest still covers the actor, action and time, even if the key signs other values.
     let rewrite = |entry: &mut SealedEntry| {
         entry.actor = Some(BO);
         *entry = signed_by(entry, &key());
@@ -425,7 +424,7 @@ fn an_export_of_another_key_is_told_as_that_and_not_as_forged() {
     assert_eq!(named(Verifier::new(&header, key().public(), Vec::new())), (FaultKind::UnknownKey, COUNT));
     assert_eq!(named(head.verify(&key().public())), (FaultKind::UnknownKey, COUNT));
     assert!(Verifier::new(&header, header.public_key, Vec::new()).is_ok(), "it fits in itself");
-    // Who puts a known key's name to it forges.
+    // Claiming the id of a known key makes it a forgery.
     let disguised = Header { head: Checkpoint { key: key().public().id(), ..head }, ..header };
     assert_eq!(named(Verifier::new(&disguised, key().public(), Vec::new())), (FaultKind::ForgedCheckpoint, COUNT));
 }
@@ -518,7 +517,7 @@ fn what_was_noted_elsewhere_must_stand_in_the_chain() {
     assert_eq!(named(verified(checkpoint_of(&log_of(CONTOSO)[29]))), (FaultKind::Foreign, 30));
 }
 
-/// An export of a part, from #11 on, in which only every tenth event is shown.
+/// Returns a partial export that starts at #11 and includes only every tenth event.
 fn filtered(rows: &[Row]) -> (Header, Vec<String>) {
     let header = Header { first: 11, previous: rows[9].1, filter: json!({ "every": 10 }), ..header(rows) };
     let mut writer = Writer::new(&header);

@@ -1,4 +1,4 @@
-//! `docs/audit-format.md` says what the code does: its vectors are read from there.
+//! Checks the code against the test vectors in `docs/audit-format.md`.
 
 use governance::audit::{
     Checkpoint, Hash, Header, Line, PublicKey, Seal, SealedEntry, SigningKey, Verifier, Writer, link,
@@ -7,19 +7,19 @@ use serde_json::Value;
 
 const DOCS: &str = include_str!("../../../docs/audit-format.md");
 
-/// The text of the first block in this language after a heading or sentence.
+/// Returns the first code block in `language` that follows the text `after`.
 fn block(after: &str, language: &str) -> &'static str {
     let (_, rest) = DOCS.split_once(after).unwrap();
     let (_, rest) = rest.split_once(&format!("```{language}\n")).unwrap();
     rest.split_once("```").unwrap().0
 }
 
-/// The values of a name in a block of `name value` lines.
+/// Returns the values for `name` in a block of `name value` lines.
 fn values(block: &'static str, name: &str) -> Vec<&'static str> {
     block.lines().filter_map(|line| line.strip_prefix(name)).map(str::trim_start).collect()
 }
 
-/// The header and the lines of the first export after a sentence.
+/// Returns the header and the lines of the first export that follows the text `after`.
 fn export(after: &str) -> (Header, impl Iterator<Item = &'static str>) {
     let mut lines = block(after, "jsonl").lines();
     (Header::read(lines.next().unwrap().as_bytes()).unwrap(), lines)
@@ -71,10 +71,10 @@ fn the_documented_exports_are_intact() {
     }
 }
 
-/// What stands before the export with erased words.
+/// The sentence in the docs that precedes the export with erased events.
 const ERASED: &str = "An export with both of her events";
 
-/// An event of version 1 as it is documented.
+/// Parses a version 1 event from its documented canonical form.
 fn recorded(canonical: &str) -> SealedEntry {
     let line = format!("{},\"hash\":\"{}\"}}", canonical.strip_suffix('}').unwrap(), Hash::GENESIS);
     let Ok(Line::Event(entry, _)) = Line::read(line.as_bytes()) else { panic!("{line}") };

@@ -1,4 +1,4 @@
-//! What the doors take for a request.
+//! Tests of parsing and validating the API body that opens a request.
 
 use governance::FieldErrors;
 use governance::samples::{API, EU_1, PRODUCTION, TO_PRODUCTION, directory};

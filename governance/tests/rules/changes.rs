@@ -1,4 +1,5 @@
-//! Changes of policies and bindings, and requests under newer versions (docs/rules.md, section 12).
+//! Tests of changing policies and bindings, and of re-evaluating requests under newer versions (docs/rules.md, section
+//! 12).
 
 use crate::cast::{approvals, at, bind, everywhere, needs, needs_with, opened};
 use governance::changes::Obstacle;
@@ -23,7 +24,7 @@ fn saved(policy: &Policy, change: impl FnOnce(&mut Policy)) -> ChangeSet {
     Change::Save { policy: policy.id, base: policy.version, template: next.template }.into()
 }
 
-/// The facts after somebody saved a new version of the only policy.
+/// Returns the facts after a new version of the first policy is saved.
 fn after_saving(facts: &Facts, change: impl FnOnce(&mut Policy)) -> Facts {
     let set = saved(&facts.policies.policies[0], change);
     Facts { policies: set.applied(facts).unwrap().policies.into(), ..facts.clone() }
@@ -72,7 +73,7 @@ fn what_is_bound_nowhere_or_stays_the_same_touches_nothing() {
 fn a_version_made_from_an_older_one_is_not_saved_over_a_newer() {
     let facts = after_saving(&facts(), |gate| gate.template.quorum.min_approvals = 3);
     let stale = saved(&production_gate(), |gate| gate.template.quorum.min_approvals = 1);
-    let Err(Obstacle::Conflict(says)) = stale.applied(&facts) else { panic!("a conflict was expected") };
+    let Err(Obstacle::Conflict(says)) = stale.applied(&facts) else { panic!("expected a conflict") };
     assert!(says.starts_with("someone else saved version 2"), "{says}");
 }
 
@@ -126,7 +127,7 @@ fn a_change_says_what_it_does_and_what_stood_before() {
     assert_eq!(planned.headline(), "Save version 2 of Production Deploy Gate");
     assert_eq!((planned.fields[0].was.as_str(), planned.fields[0].is.as_str()), ("2", "1"));
     let Some(Change::Save { template, .. }) = set.before(&facts).map(|before| before.changes[0].clone()) else {
-        panic!("a template is replaced");
+        panic!("expected a `Change::Save`");
     };
     assert_eq!(template, gate.template);
     let unbind = Change::Unbind { binding: facts.policies.bindings[0].id };
@@ -210,7 +211,7 @@ fn a_claim_of_a_change_finds_policies_that_were_added_at_any_environment_that_it
     let claim = Uuid::from_u128(1).into();
     let digest = request.digest;
     let decision = request.claim(&facts, Actor::System, claim, digest, noon()).unwrap();
-    let Err(Refusal::Violations(violations)) = decision.answer else { panic!("a violation was expected") };
+    let Err(Refusal::Violations(violations)) = decision.answer else { panic!("expected a violation") };
     assert_eq!(violations[0].code, "policy-added");
 }
 
@@ -241,12 +242,12 @@ fn a_policy_is_bound_in_the_version_that_was_looked_at() {
         let place = Place::Environment(STAGING);
         ChangeSet::from(Change::Bind { binding, policy, version, place, mode: Mode::Enforce }).applied(&facts)
     };
-    let Err(Obstacle::Conflict(says)) = bind(1) else { panic!("a conflict was expected") };
+    let Err(Obstacle::Conflict(says)) = bind(1) else { panic!("expected a conflict") };
     assert!(says.contains("now has version 2"), "{says}");
     assert!(bind(2).is_ok());
 }
 
-/// The directory in which the environment production is another one.
+/// Returns the directory with `change` applied to the production environment.
 fn production_as(facts: &Facts, change: impl Fn(&mut Environment)) -> Directory {
     let mut production = facts.directory.environment(PRODUCTION).unwrap().clone();
     change(&mut production);

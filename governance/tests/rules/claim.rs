@@ -1,4 +1,4 @@
-//! The one-time taking of an approved request (docs/rules.md, section 8).
+//! Tests of claiming an approved request, which can happen only once (docs/rules.md, section 8).
 
 use crate::cast::{
     IN_PRODUCTION, approvals, approve, approved_by, at, bind, change_environments, change_member, codes, deactivate,
@@ -27,7 +27,7 @@ fn claim(request: Request, facts: &Facts) -> Result<ClaimDecision, Refusal> {
     claim_at(request, facts, noon())
 }
 
-/// The codes of a claim that was refused and recorded.
+/// Returns the violation codes of a refused claim.
 fn refused(decision: &ClaimDecision) -> Vec<String> {
     let found = violations(decision.answer.clone().unwrap_err());
     codes(&found).into_iter().map(str::to_owned).collect()
@@ -153,7 +153,7 @@ fn a_quorum_that_no_longer_holds_sets_the_request_back_to_pending() {
     assert!(claim(again, &facts).unwrap().answer.is_ok());
 }
 
-/// What is told of a quorum that Ana and Bo had completed, after `lose` happened.
+/// Lets Ana and Bo approve, applies `lose` to the facts, and returns the claim's first violation message.
 fn told_after(lose: impl FnOnce(&mut Facts)) -> String {
     let mut facts = facts_with([(production_gate(), IN_PRODUCTION)]);
     let approved = approved_by(&facts, &[ANA, BO]);

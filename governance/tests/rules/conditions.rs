@@ -1,4 +1,4 @@
-//! When a policy applies (docs/rules.md, section 4). Every date says which day of the week it is.
+//! Tests of the conditions under which a policy applies (docs/rules.md, section 4).
 
 use crate::cast::{at, labelled, needs};
 use governance::policy::{Conditions, Hours, TimeMatch, Weekday, resolve};
@@ -29,7 +29,7 @@ fn no_conditions_always_hold() {
 fn weekdays_without_hours_are_whole_local_days() {
     let saturday =
         Conditions { weekdays: days(&["sat"]), timezone: Some(Tz::America__New_York), ..Conditions::default() };
-    // 2026-01-10 is a Saturday; New York is five hours behind.
+    // 2026-01-10 is a Saturday. New York is at UTC-5.
     assert!(!applies(&saturday, "2026-01-10T04:59:59Z"));
     assert!(applies(&saturday, "2026-01-10T05:00:00Z"));
     assert!(applies(&saturday, "2026-01-11T04:59:59Z"));
@@ -114,7 +114,7 @@ fn an_hour_that_the_clocks_skip_in_spring_never_comes() {
 
 #[test]
 fn an_hour_that_the_clocks_repeat_in_autumn_comes_twice() {
-    // New York, 2026-11-01: 01:00 to 02:00 from 05:00Z in summer time, and from 06:00Z again.
+    // New York, 2026-11-01: 01:00 to 02:00 starts at 05:00Z in summer time, and again at 06:00Z.
     let repeated = Conditions { hours: hours(1, 2), timezone: Some(Tz::America__New_York), ..Conditions::default() };
     let table = [("04:59:59", false), ("05:00:00", true), ("05:59:59", true), ("06:00:00", true), ("07:00:00", false)];
     for (time, expected) in table {
@@ -137,7 +137,7 @@ fn a_day_that_a_zone_skipped_has_no_instant() {
 #[test]
 fn zones_that_are_off_by_parts_of_an_hour_turn_at_their_own_hour() {
     let nine = Conditions { hours: hours(9, 10), timezone: Some(Tz::Asia__Kathmandu), ..Conditions::default() };
-    // 5:45 ahead.
+    // Kathmandu is at UTC+5:45.
     assert!(!applies(&nine, "2026-01-07T03:14:59Z"));
     assert!(applies(&nine, "2026-01-07T03:15:00Z"));
     assert!(!applies(&nine, "2026-01-07T04:15:00Z"));
@@ -153,7 +153,7 @@ fn weekdays_are_full_names_or_three_letters_in_any_case() {
     }
 }
 
-/// The number of policies that match where one asks for the environment `production`.
+/// Returns 1 if a policy limited to the environment `production` matches `target`, and 0 otherwise.
 fn in_production(directory: &Directory, target: Target) -> usize {
     let mut policy = needs(1);
     policy.template.conditions.environments = BTreeSet::from(["Production".to_owned()]);

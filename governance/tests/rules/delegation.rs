@@ -1,4 +1,4 @@
-//! Approvals that delegates give for others.
+//! Tests of delegations, and of approvals that delegates give for other members.
 
 use crate::cast::{approve, deactivate, everywhere, kinds, needs_with, only, opened};
 use chrono::TimeDelta;
@@ -16,7 +16,7 @@ use governance::{Facts, Refusal, Request, StateName};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// From the sample's day to that Friday.
+/// Returns a delegation from Wednesday, the day of [`noon`], through Friday.
 pub fn delegation(from: MemberId, to: MemberId) -> Delegation {
     Delegation {
         id: DelegationId(Uuid::from_u128(90)),
@@ -28,7 +28,7 @@ pub fn delegation(from: MemberId, to: MemberId) -> Delegation {
     }
 }
 
-/// The facts with a policy that accepts delegates, and these delegations in force.
+/// Returns facts with a policy that accepts delegates, and with these active `(delegator, delegate)` pairs.
 pub fn delegated(change: impl FnOnce(&mut Policy), delegations: &[(MemberId, MemberId)]) -> Facts {
     let policy = needs_with(1, |policy| {
         policy.template.allow_delegates = true;
@@ -52,7 +52,7 @@ pub fn approve_for(request: Request, facts: &Facts, by: MemberId, of: MemberId) 
 
 #[test]
 fn an_approval_by_a_delegate_counts_as_that_of_the_delegator() {
-    // Cy is in platform, and in nothing else that Ana is.
+    // Cy is in the platform team, and shares no team or special role with Ana.
     type Case = (&'static str, fn(&mut Policy), Result<StateName, Refusal>);
     let cases: [Case; 8] = [
         ("by name", |it| it.template.quorum.required_user_ids = [ANA].into(), Ok(StateName::Approved)),
@@ -103,7 +103,7 @@ fn nobody_decides_twice_and_nobody_is_decided_for_twice() {
     assert_eq!(both.verdicts(&facts.roster)[0].counted, [ANA], "once, whoever gave it");
     let ana = approve(opened(&facts), &facts, ANA).unwrap().request;
     assert_eq!(approve_for(ana, &facts, BO, ANA).unwrap_err(), Refusal::AlreadyReviewed);
-    // Who gave it takes it back, and can decide anew.
+    // Only the delegate who gave the approval can retract it, and can then review again.
     assert_eq!(for_ana.clone().retract(ANA, noon()).unwrap_err(), Refusal::NothingToRetract);
     assert!(approve(for_ana.retract(BO, noon()).unwrap().request, &facts, BO).is_ok());
 }
@@ -131,7 +131,7 @@ fn a_delegation_is_not_passed_on_and_ends_with_either_membership() {
     assert_eq!(over.unwrap_err(), Refusal::NotEligible, "no one has written down yet that it is over");
     let request = approve_for(opened(&facts), &facts, BO, ANA).unwrap().request;
     assert!(request.quorum_holds(&facts.roster));
-    // That the days are over takes nothing back.
+    // The approval still counts after the delegation has ended.
     assert!(request.quorum_holds(&roster()));
     for gone in [ANA, BO] {
         let mut later = facts.clone();
@@ -177,7 +177,7 @@ fn a_request_waits_for_delegates_as_well() {
 
 #[test]
 fn two_people_are_needed_where_a_policy_needs_two() {
-    // No one but Ana and Bo can approve, and Bo alone is there.
+    // Only Ana and Bo can approve, and Ana is away.
     let facts = delegated(
         |policy| {
             policy.template.quorum.min_approvals = 2;
@@ -252,7 +252,7 @@ fn what_cannot_be_set_up_is_said_by_field() {
     }
     let longest = Delegation { last: day("2026-04-06"), ..delegation(ANA, BO) };
     assert_eq!(longest.check(&others, &gone.roster, Tz::UTC, noon()), Ok(()));
-    // The days after another one are free.
+    // A delegation can start on the day after another one ends.
     let after = Delegation { first: day("2026-01-10"), last: day("2026-01-10"), ..delegation(EL, CY) };
     assert_eq!(after.check(&others, &gone.roster, Tz::UTC, noon()), Ok(()));
 }

@@ -1,4 +1,4 @@
-//! Members who are the same person count once (docs/rules.md, section 5).
+//! Tests that member accounts of the same person count only once (docs/rules.md, section 5).
 
 use crate::cast::{approve, approved_by, deactivate, everywhere, needs, needs_with, only, opened, state};
 use crate::delegation::delegated;

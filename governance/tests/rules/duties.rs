@@ -1,4 +1,4 @@
-//! Separation of duties where pipelines, service accounts and delegates meet (docs/rules.md, section 5).
+//! Tests of separation of duties with pipelines, service accounts and delegates (docs/rules.md, section 5).
 
 use crate::cast::{change_member, everywhere, needs, opened};
 use crate::delegation::{approve_for, away, delegated, delegation};
@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 #[test]
 fn no_delegate_gets_around_who_started_a_pipeline_or_owns_its_token() {
-    // Whose token the job has, who started it if anyone knows, who is away, who approves for them, and whether that counts.
+    // Columns: token owner, job starter (if known), delegator, delegate, and whether the approval counts.
     let table = [
         (EL, Some(CY), ANA, CY, false),
         (EL, Some(CY), CY, ANA, false),
@@ -82,7 +82,7 @@ fn an_erased_person_neither_delegates_nor_is_a_delegate() {
             (member.active, member.name, member.email) = (false, person(gone).alias(), person(gone).address());
         });
         assert!(!request.quorum_holds(&later.roster), "what was given counts no longer");
-        // Not even if a delegation were left.
+        // A leftover delegation has no effect either.
         let later = away(later, &[(from, to)]);
         assert!(later.roster.delegations().is_empty());
         assert_eq!(approve_for(opened(&later), &later, to, from), Err(Refusal::NotEligible), "{gone}");

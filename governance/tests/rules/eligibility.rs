@@ -1,4 +1,4 @@
-//! Who may approve (docs/rules.md, section 5).
+//! Tests of which members are eligible to approve (docs/rules.md, section 5).
 
 use crate::cast::{change_member, deactivate, everywhere, grant, leave, needs, needs_with, only, opened};
 use governance::ids::MemberId;

@@ -1,4 +1,4 @@
-//! Which words of the audit log go when someone's personal data is erased.
+//! Tests of which audit log text is redacted when a person's data is erased.
 
 use governance::erasure::{Person, is_erased};
 use governance::samples::{ANA, BO};
@@ -17,7 +17,7 @@ fn bo() -> Person {
     }
 }
 
-/// The subject and the detail that are left, where something was erased.
+/// Erases `person` from an event by Bo. Returns the new subject and detail, or `None` if nothing changed.
 fn left(person: &Person, subject: &str, detail: Value) -> Option<(String, Value)> {
     person.erase(subject, &detail, Some(BO))
 }
@@ -92,7 +92,7 @@ fn delegations_keep_their_days_and_name_only_the_other_person() {
     let (named, erased) = (|| json!({ "id": BO, "name": "Bo" }), || json!({ "id": BO, "name": "Erased person 17" }));
     let ana = || json!({ "id": ANA, "name": "Ana" });
     let reviewed = |of: Value| json!({ "verdict": "approve", "comment": "", "onBehalfOf": of });
-    // Whether their texts are erased, too; who did it; what is recorded; and what is left.
+    // Columns: whether free text is erased too, the actor, the recorded detail, and the expected detail.
     let table = [
         (false, BO, delegation(named(), ana(), "Skiing"), delegation(erased(), ana(), "Skiing")),
         (true, BO, delegation(named(), ana(), "Skiing"), delegation(erased(), ana(), "Erased")),
@@ -122,7 +122,7 @@ fn jobs_no_longer_name_who_started_them() {
         let left = bo().erase("#1", &opened(started_by), None).map(|(_, detail)| detail);
         assert_eq!(left, expected.map(opened));
     }
-    // The reason is that of who started the job, not of who owns the API token.
+    // The reason belongs to the member who started the job, not to the API token's owner.
     let all = Person { texts: true, ..bo() };
     let of_ana = opened(json!({ "id": ANA, "name": "Ana" }));
     assert_eq!(all.erase("#1", &of_ana, Some(BO)), None);

@@ -1,4 +1,4 @@
-//! Executors and the course of an execution: what is sent, what counts, and when it is over.
+//! Tests of executors and the execution state machine: retries, callbacks and time limits.
 
 use crate::cast::{approved_by, everywhere, freeze, needs};
 use chrono::TimeDelta;
@@ -18,12 +18,12 @@ fn minutes(minutes: i64) -> TimeDelta {
     TimeDelta::minutes(minutes)
 }
 
-/// Claimed at noon, with a limit of 20 minutes.
+/// Returns an execution that was claimed at noon, with a limit of 20 minutes.
 fn sent() -> Course {
     Course::waiting(minutes(20)).claimed(noon())
 }
 
-/// What follows from an answer to the first attempt, where the next one is due in five seconds.
+/// Applies an HTTP status to the first attempt. A retry would be due in five seconds.
 fn answer(status: Option<u16>) -> Answered {
     sent().answered(status, 1, noon(), soon())
 }
@@ -35,7 +35,7 @@ fn soon() -> Timestamp {
 fn running() -> Course {
     match sent().called_back(Report::Running, noon() + minutes(5)).unwrap() {
         CalledBack::Running(course) => course,
-        CalledBack::Ended(_) => panic!("it runs"),
+        CalledBack::Ended(_) => panic!("expected a running execution"),
     }
 }
 
@@ -65,7 +65,7 @@ fn a_definite_refusal_fails_and_everything_else_is_tried_again() {
 
 #[test]
 fn no_answer_to_a_later_attempt_is_a_refusal() {
-    // It may be about a duplicate of what the executor has already.
+    // The executor might only be rejecting a duplicate of a request that it already has.
     for status in [400, 404, 409, 410, 422] {
         assert_eq!(sent().answered(Some(status), 2, noon(), soon()), Answered::Again(soon()), "{status}");
     }

@@ -1,4 +1,4 @@
-//! Policies that the present members cannot satisfy (docs/rules.md, section 5).
+//! Tests of detecting policies that the current members can't satisfy (docs/rules.md, section 5).
 
 use crate::cast::{approvals, deactivate, everywhere, leave, needs, needs_with, only};
 use governance::evaluation::{Outlook, feasibility, for_every_requester, outlook};
@@ -118,7 +118,7 @@ fn a_policy_that_some_requesters_wait_for_in_vain_says_for_whom() {
 #[test]
 fn only_who_stands_for_a_team_is_missed_for_the_different_teams() {
     let gate = with(Quorum { min_distinct_teams: 3, ..approvals(1) });
-    // Without Ana, Bo stands for SRE and Cy for platform; nobody else is of security.
+    // Without Ana, Bo covers SRE and Cy covers platform. Di is the only member of security.
     let without: Vec<MemberId> = for_every_requester(&gate, &roster()).into_iter().map(|(id, _)| id).collect();
     assert_eq!(without, [DI]);
 }

@@ -1,5 +1,4 @@
-//! Policy files as people and other tools write them: read where only one thing can be meant, or refused with what to
-//! write instead.
+//! Tests of parsing policy files: unambiguous input is accepted, and anything else gets an error with a suggested fix.
 #![cfg(feature = "cases")]
 
 use governance::action::Actions;
@@ -9,7 +8,7 @@ use governance::samples::{production_gate_body, roster};
 use governance::yaml::Problem;
 use governance::{Action, FieldError, Scope};
 
-/// A file with one policy that has these lines more, indented as its keys are.
+/// Returns a file with one policy that ends with `lines`, which must be indented like the policy's keys.
 fn file(lines: &str) -> String {
     format!("policies:\n- name: Gate\n  scope: environment\n{lines}bindings: []\n")
 }
@@ -114,7 +113,7 @@ fn anything_else_is_refused_at_its_place_with_what_to_write() {
 
 #[test]
 fn approvers_without_a_value_are_doubtful() {
-    let [doubt] = &PolicyFile::doubts(&file("  approvers:\n  # - SRE\n"))[..] else { panic!("one doubt") };
+    let [doubt] = &PolicyFile::doubts(&file("  approvers:\n  # - SRE\n"))[..] else { panic!("expected one warning") };
     assert_eq!((doubt.line, doubt.field.as_str()), (4, "policies[0].approvers"));
     assert_eq!(PolicyFile::doubts(&file("  approvers: { users: [ana@example.com] }\n")), []);
 }

@@ -1,4 +1,4 @@
-//! Policies as files: what is written, what is planned, and what is refused.
+//! Tests of policy files: exporting them, planning their changes, and validating them.
 
 use crate::cast::bind;
 use governance::analysis::Change;
@@ -8,7 +8,7 @@ use governance::policy_file::{BindingEntry, Plan, PolicyFile, Verb};
 use governance::samples::{EU_1, SRE, STAGING, facts, noon, policy, production_gate, roster};
 use governance::{Action, Facts, FieldErrors, Mode, Place, Policy, Roster, Scope};
 
-/// The production gate for deployments, and one more that only observes.
+/// Returns facts with the production deployment policy, and a cluster policy in observe mode.
 fn organization() -> Facts {
     let mut facts = facts();
     facts.policies.policies[0].template.actions.insert(Action::ReleaseDeploy);
@@ -19,7 +19,7 @@ fn organization() -> Facts {
     facts
 }
 
-/// The organization's file, changed.
+/// Exports the organization's policy file and applies `change` to it.
 fn with(change: impl FnOnce(&mut PolicyFile)) -> PolicyFile {
     let mut file = PolicyFile::of(&organization());
     change(&mut file);
@@ -34,7 +34,7 @@ fn refused(change: impl FnOnce(&mut PolicyFile)) -> FieldErrors {
     with(change).plan(&organization(), noon()).unwrap_err()
 }
 
-/// What is done, to which policy and where.
+/// Returns each planned change as its operation, policy name, places and effect on strength.
 fn steps(plan: &Plan) -> Vec<(Verb, &str, String, Option<Change>)> {
     let changes = plan.changes.iter();
     changes.map(|it| (it.change, it.policy.as_str(), it.places.join(", "), it.effect)).collect()
@@ -109,7 +109,7 @@ fn a_plan_warns_of_what_is_wrong_with_the_policies_that_it_touches() {
     let warned = |change: fn(&mut PolicyFile)| -> Vec<(String, String)> {
         plan(change).warnings.into_iter().map(|warning| (warning.code, warning.says)).collect()
     };
-    // Both that there is no such environment, and that the policy gates nothing therefore.
+    // Expect two warnings: the environment doesn't exist, so the policy never applies.
     let typed = warned(|file| file.policies[0].conditions.environments.push("Prodution".into()));
     let codes: Vec<&str> = typed.iter().map(|(code, _)| code.as_str()).collect();
     assert_eq!(codes, ["never-active", "unknown-environment"]);
@@ -154,11 +154,11 @@ fn whom_a_policy_tells_is_planned_and_changes_nothing_about_its_strength() {
 
 #[test]
 fn a_version_of_what_is_in_force_nowhere_has_no_effect() {
-    // It only observes.
+    // The policy is in observe mode.
     let plan = plan(|file| file.policies[0].quorum.min_approvals = 2);
     assert_eq!(steps(&plan), [(Verb::Save, "Cluster Care", String::new(), None)]);
     assert_eq!((plan.changes[0].fields.len(), plan.changes[0].examples.as_slice()), (1, &[][..]));
-    // It is unbound by the same file.
+    // The same file also unbinds the policy.
     let plan = self::plan(|file| {
         file.policies[1].quorum.min_distinct_teams = 0;
         file.bindings.remove(1);

@@ -1,4 +1,4 @@
-//! Who would finish what is open, in words and in sets.
+//! Tests of finding and describing the smallest set of approvers that would complete a quorum.
 
 use crate::cast::{approvals, approved_by, change_member, everywhere, needs, needs_with, only, opened};
 use governance::evaluation::{Finish, finish, smallest};
@@ -36,7 +36,7 @@ fn distinct(count: u32) -> Quorum {
     Quorum { min_distinct_teams: count, ..approvals(1) }
 }
 
-/// The sample company with twenty more members, in turn of SRE, platform and security.
+/// Returns the sample roster plus twenty members, assigned in turn to SRE, platform and security.
 fn crowd() -> Roster {
     let small = roster();
     let more = (0..20usize).map(|i| Member {

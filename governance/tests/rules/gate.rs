@@ -1,4 +1,4 @@
-//! Opening a request (docs/rules.md, section 6).
+//! Tests of the gate's decision when a request is opened (docs/rules.md, section 6).
 
 use crate::cast::{
     approvals, at, bind, change_member, codes, deactivate, everywhere, freeze, grant, kinds, needs, violations,

@@ -1,4 +1,4 @@
-//! What a change of membership makes impossible.
+//! Tests of which policies and requests a membership change makes impossible to approve.
 
 use crate::cast::{approvals, approved_by, change_member, deactivate, everywhere, leave, needs, opened};
 use governance::impact::{Impact, impact, reopened};
@@ -117,7 +117,7 @@ fn each_requester_is_judged_apart_however_many_requests_one_version_gates() {
     let requests = [number(1, EL), number(2, ANA), number(3, DI), number(4, EL)];
     let after = changed(&before, |facts| deactivate(facts, ANA));
     let found = of(&before, &after, &requests);
-    // Ana's own was impossible before: she is the only tech-lead.
+    // Ana's own request was already infeasible, because she's the only tech lead.
     assert_eq!(found.requests.iter().map(|request| request.number).collect::<Vec<_>>(), [1, 3, 4]);
 }
 

@@ -1,4 +1,4 @@
-//! Insights: what counts as a wait, and which patterns are worth a look.
+//! Tests of insights: how wait times are measured, and which approval patterns are flagged.
 
 use chrono::TimeDelta;
 use governance::event::{Happening, PolicyRef};
@@ -8,7 +8,7 @@ use governance::insights::{Counts, End, Ended, Period, Told};
 use governance::request::{Basis, Verdict};
 use governance::samples::{ANA, API, BO, CY, EL, PLATFORM, SRE, noon, production_gate, roster};
 
-/// What happened, so many seconds after noon, and by whom.
+/// An event as its offset in seconds after noon, its actor and its content.
 type Event = (i64, MemberId, Happening);
 
 fn story(events: &[Event]) -> Vec<Told> {
@@ -42,7 +42,7 @@ fn approved(seconds: i64, by: MemberId) -> Event {
     (seconds, by, Happening::RequestApproved { basis: Basis::Quorum })
 }
 
-/// A request that one member approved for another.
+/// Returns a request by `requester` that `approver` approved after `seconds`.
 fn between(requester: MemberId, approver: MemberId, seconds: i64) -> Ended {
     let review = reviewed(seconds, approver, Verdict::Approve);
     Ended::of(&story(&[opened(requester, Gate::Pending), review, approved(seconds, approver)])).unwrap()
@@ -98,7 +98,7 @@ fn people_who_approve_each_others_requests_stand_out_and_so_do_quick_ones() {
     for _ in 0..3 {
         counts.add(&between(ANA, BO, 4), &roster());
         counts.add(&between(BO, ANA, 400), &roster());
-        // One-sided.
+        // Cy approves for El, but El never approves for Cy.
         counts.add(&between(EL, CY, 400), &roster());
     }
     let quick: Vec<_> = counts.quick().iter().map(|one| (one.member, one.quick, one.approvals)).collect();
@@ -106,7 +106,7 @@ fn people_who_approve_each_others_requests_stand_out_and_so_do_quick_ones() {
     let pairs = counts.pairs();
     assert_eq!(pairs.len(), 1);
     assert_eq!(pairs[0].sides, [(ANA, 3, 3), (BO, 3, 3)]);
-    // Others approve for Ana, too.
+    // Once someone else approves for Ana too, the pair is no longer flagged.
     counts.add(&between(ANA, CY, 400), &roster());
     assert!(counts.pairs().is_empty());
 }

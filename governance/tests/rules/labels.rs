@@ -1,4 +1,4 @@
-//! Labels of environments and clusters, and policies that ask for them (docs/rules.md, sections 4 and 12).
+//! Tests of environment and cluster labels, and of policies that require them (docs/rules.md, sections 4 and 12).
 
 use crate::cast::{deactivate, everywhere, matched, needs_with};
 use governance::action::Actions;
@@ -23,7 +23,7 @@ fn required(labels: Value) -> RequiredLabels {
     serde_json::from_value(labels).unwrap()
 }
 
-/// A policy of the organization for what has these labels.
+/// Returns an organization-scoped policy for targets that have these labels.
 fn gate(labels: Value) -> Policy {
     needs_with(1, |gate| gate.template.conditions.labels = required(labels))
 }
@@ -32,13 +32,13 @@ fn critical() -> Policy {
     gate(json!({ "tier": ["critical"] }))
 }
 
-/// The directory in which this has these labels, and no others.
+/// Returns the directory with the labels of `place` replaced by `labels`.
 fn with(directory: &Directory, place: Place, labels: &[(&str, &str)]) -> Directory {
     let labels: Labels = labels.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
     directory.clone().with_labels(place, labels)
 }
 
-/// The facts in which this has these labels, too.
+/// Returns the facts with the labels of `place` replaced by `labels`.
 fn labelled(mut facts: Facts, place: Place, labels: &[(&str, &str)]) -> Facts {
     facts.directory = with(&facts.directory, place, labels);
     facts
@@ -103,7 +103,7 @@ fn no_change_of_labels_takes_anything_guarded_out_of_a_policy() {
     let mut moved = before.environment(PRODUCTION).unwrap().clone();
     moved.cluster = None;
     assert_eq!(lost(&guarded, &before.clone().with_environment(moved)), ["api / production"]);
-    // What stays in the policy, and what the policy doesn't ask for, can change.
+    // Labels can change if the policy still matches, or if the policy doesn't use them.
     assert!(lost(&guarded, &with(before, production, &[("tier", "Critical"), ("team", "data")])).is_empty());
 
     let mut free = guarded.clone();
@@ -201,7 +201,7 @@ fn only_what_has_the_labels_counts_in_a_replay_and_can_lock_anyone_out() {
     let difference = |facts: &Facts| Replay::new(&critical(), &[Place::Organization], facts).see(&past);
     assert_eq!((difference(&unlabelled), difference(&facts)), (None, Some(Difference::NewlyGated)));
 
-    // Di alone can't approve what Di asks for.
+    // Di is the only active member, and can't approve their own requests.
     let stuck = |mut facts: Facts| {
         [ANA, BO, CY, EL].into_iter().for_each(|id| deactivate(&mut facts, id));
         !lockout(&facts, &everywhere([critical()]).policies, Reader::Person, noon()).is_empty()

@@ -1,4 +1,4 @@
-//! The life of a request besides reviews and claims (docs/rules.md, section 7).
+//! Tests of a request's lifecycle: cancellation, expiry, comments and stored states (docs/rules.md, section 7).
 
 use crate::cast::{approve, approved_by, deactivate, everywhere, grant, kinds, needs, opened, state};
 use chrono::TimeDelta;

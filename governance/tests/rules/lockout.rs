@@ -1,4 +1,4 @@
-//! Policies that would lock out whoever puts them in force.
+//! Tests of detecting policies that would lock out the member who enforces them.
 
 use crate::cast::{approvals, at, deactivate, everywhere, needs_with};
 use governance::impact::{Reader, lockout};
@@ -6,7 +6,7 @@ use governance::policy::{Hours, PolicySet, WAYS_OUT};
 use governance::samples::{ANA, BO, CY, EL, noon, policy};
 use governance::{Action, Facts, Mode, Policy, Scope, Timestamp};
 
-/// The facts with Di alone, and these policies bound to the organization.
+/// Returns facts in which Di is the only active member, and these policies are bound to the organization.
 fn alone(policies: impl IntoIterator<Item = Policy>) -> Facts {
     let mut facts = everywhere(policies);
     [ANA, BO, CY, EL].into_iter().for_each(|id| deactivate(&mut facts, id));
@@ -21,14 +21,13 @@ fn off_hours() -> Policy {
     needs_with(1, |policy| policy.template.conditions.hours = Hours::new(18, 9).ok())
 }
 
-/// A policy for this action alone.
 fn only(number: u128, action: Action) -> Policy {
     let mut only = policy(number, "Only", Scope::Organization, approvals(1));
     only.template.actions = [action].into();
     only
 }
 
-/// What a person is told of these policies, who has none yet.
+/// Returns the lockout warnings that a lone member with no policies gets for adding these policies.
 fn told(policies: impl IntoIterator<Item = Policy>, now: Timestamp) -> Vec<String> {
     let found = lockout(&alone([]), &bound(policies), Reader::Person, now);
     found.policies.into_iter().flat_map(|policy| policy.reasons).collect()

@@ -1,4 +1,4 @@
-//! Names are the same however they are typed, wherever they are compared.
+//! Tests that name comparisons ignore case, extra spaces and Unicode normalization.
 
 use crate::cast::{approvals, everywhere};
 use governance::changes::Obstacle;
@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 const COMPOSED: &str = "Café gate";
 const DECOMPOSED: &str = "Cafe\u{301} gate";
-/// The other `Café gate`.
+/// A second environment that is also named `Café gate`.
 const TWIN: EnvironmentId = EnvironmentId(Uuid::from_u128(77));
 
 fn environment(id: EnvironmentId, name: &str) -> Environment {

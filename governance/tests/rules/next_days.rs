@@ -1,5 +1,7 @@
-//! The next days, across changes of the clock. 2026: New York changes on 8 March and 1 November, Lord
-//! Howe (by half an hour) on 5 April and 4 October, Istanbul never again.
+//! Tests of a policy's upcoming active periods, across daylight saving changes.
+//!
+//! In 2026, New York changes its clocks on 8 March and 1 November, and Lord Howe (by half an hour) on 5 April and 4
+//! October. Istanbul has no daylight saving time.
 
 use chrono::TimeDelta;
 use governance::Timestamp;
@@ -17,7 +19,7 @@ fn conditions(days: &[&str], hours: Option<(i64, i64)>, zone: Tz) -> Conditions 
     }
 }
 
-/// Each span in words with how long it lasts, from an instant over some days.
+/// Describes each active period, with its duration, in the `days` days after `from`.
 fn says(conditions: &Conditions, from: &str, days: u32) -> Vec<String> {
     let from: Timestamp = from.parse().unwrap();
     next_days(conditions, from, days, Tz::UTC, &ZoneDatabase)
@@ -43,7 +45,7 @@ fn days_and_times_are_written_alike_all_year() {
 #[test]
 fn istanbul_stays_three_hours_ahead_all_year() {
     let nights = conditions(&[], Some((18, 9)), Tz::Europe__Istanbul);
-    // The day on which the European Union changes.
+    // The range includes the day on which the European Union changes its clocks.
     assert_eq!(
         says(&nights, "2026-03-28T12:00:00Z", 3),
         [
@@ -109,7 +111,7 @@ fn lord_howe_shifts_by_half_an_hour() {
         changes(zone, "2026-10-03T12:00:00Z"),
         ["On Sun 4 Oct at 02:00 clocks go forward to 02:30 (UTC+10:30 to UTC+11)."]
     );
-    // The fold repeats half an hour of 1 o'clock, the gap leaves half an hour of 2 o'clock.
+    // In April, half of the 1 o'clock hour repeats. In October, half of the 2 o'clock hour is skipped.
     let one = conditions(&[], Some((1, 2)), zone);
     assert_eq!(says(&one, "2026-04-04T13:30:00Z", 1), ["Sun 5 Apr 01:00 (UTC+11) to 02:00 (UTC+10:30): 1 h 30 min"]);
     let two = conditions(&[], Some((2, 3)), zone);
@@ -136,7 +138,7 @@ fn what_holds_already_begins_now_and_what_always_holds_is_one_span() {
 
 #[test]
 fn a_day_that_begins_at_one_because_midnight_is_skipped_is_counted_as_a_day() {
-    // Cairo goes forward at midnight on Friday, 24 April 2026.
+    // Cairo's clocks go forward at midnight on Friday, 24 April 2026.
     let fridays = conditions(&["fri"], None, Tz::Africa__Cairo);
     assert_eq!(says(&fridays, "2026-04-23T12:00:00Z", 2), ["Fri 24 Apr 01:00 to 24:00: 23 h"]);
 }

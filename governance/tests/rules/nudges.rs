@@ -1,4 +1,4 @@
-//! Nudging those who can still finish a stale request.
+//! Tests of nudging the members whose approval a stale request still needs.
 
 use crate::cast::{approvals, approved_by, deactivate, everywhere, grant, kinds, needs, needs_with, only, opened};
 use chrono::TimeDelta;
@@ -20,7 +20,7 @@ fn later(hours: i64) -> Timestamp {
     noon() + TimeDelta::hours(hours)
 }
 
-/// Two approvals out of Ana, Bo and Cy.
+/// Returns facts with a policy that needs two approvals out of Ana, Bo and Cy.
 fn two_of_three() -> Facts {
     everywhere([needs_with(2, |policy| policy.template.approvers = only(&[ANA, BO, CY]))])
 }

@@ -1,4 +1,4 @@
-//! Actions that an organization defines itself: how they change, and what a change can't get around.
+//! Tests of an organization's custom actions: changing them, and the checks that stop a change from evading policies.
 
 use crate::cast::{IN_PRODUCTION, approvals, codes, needs_with, opened};
 use governance::action::{ActionBody, Actions, CustomAction};
@@ -20,7 +20,7 @@ fn action(key: &str) -> CustomAction {
     body(key).check().unwrap()
 }
 
-/// The same action for other kinds of target.
+/// Returns a custom action with these target kinds.
 fn aimed(key: &str, targets: &[&str]) -> CustomAction {
     let targets = targets.iter().map(|target| (*target).to_owned()).collect();
     ActionBody { targets, ..body(key) }.check().unwrap()
@@ -30,19 +30,18 @@ fn having(facts: Facts, actions: impl IntoIterator<Item = CustomAction>) -> Fact
     Facts { directory: facts.directory.clone().with_actions(Actions::new(actions)), ..facts }
 }
 
-/// The facts in which production is frozen.
 fn frozen(facts: Facts) -> Facts {
     let mut environment = facts.directory.environment(PRODUCTION).unwrap().clone();
     environment.freeze = Some(Freeze { at: noon(), by: BO, reason: "Quarter end".to_owned() });
     Facts { directory: facts.directory.clone().with_environment(environment), ..facts }
 }
 
-/// A policy that protects this action alone.
+/// Returns a policy that protects only `action`.
 fn naming(action: Action) -> Policy {
     needs_with(1, |gate| gate.template.actions = [action].into())
 }
 
-/// What making one change tells, or what stands in its way.
+/// Applies one change and returns its events, or the obstacle that prevents it.
 fn made(facts: &Facts, change: Change) -> Result<Vec<Happening>, Obstacle> {
     let applied = ChangeSet::from(change).applied(facts)?;
     Ok(applied.steps.into_iter().map(|step| step.happening).collect())
@@ -66,7 +65,7 @@ fn an_action_is_created_once_and_archived_and_restored() {
     assert_eq!(made(&there, Change::ArchiveAction { action: key }), Ok(vec![Happening::ActionArchived]));
     let archived = having(none.clone(), [CustomAction { archived: true, ..terraform.clone() }]);
     assert_eq!(made(&archived, Change::RestoreAction { action: key }), Ok(vec![Happening::ActionRestored]));
-    let Err(Obstacle::Field("key", says)) = made(&archived, create()) else { panic!("it is there") };
+    let Err(Obstacle::Field("key", says)) = made(&archived, create()) else { panic!("expected an error on the key") };
     assert!(says.contains("Restore"), "{says}");
     assert_eq!(made(&none, Change::ArchiveAction { action: key }), Err(Obstacle::Gone("action")));
     let built_in = made(&none, Change::ArchiveAction { action: Action::ReleaseDeploy });
@@ -139,7 +138,7 @@ fn another_kind_of_target_leads_out_of_no_guarded_policy() {
         (&at_project, &["environment"], &["environment", "project"], true),
         (&at_project, &["project"], &["project", "organization"], false),
         (&everywhere, &["environment"], &["organization"], true),
-        // No policy protects changes of what gates it.
+        // No policy protects policy changes, so this change is allowed.
         (&alone, &["environment"], &["organization"], true),
     ];
     for (facts, before, after, allowed) in cases {
@@ -179,7 +178,7 @@ fn a_request_keeps_the_meaning_with_which_it_was_opened() {
     assert_eq!(codes(&built_in.claim_violations(&frozen(facts_with([])), noon())), ["environment-frozen"]);
 }
 
-/// What a file does, in short.
+/// Edits the exported policy file, and returns each planned change as its operation and name.
 fn planned(facts: &Facts, change: impl FnOnce(&mut PolicyFile)) -> Result<Vec<(Verb, String)>, FieldErrors> {
     let mut file = PolicyFile::of(facts);
     change(&mut file);

@@ -1,4 +1,4 @@
-//! `docs/payload-digest.md` says what the code does: its vectors are read from there.
+//! Checks the code against the test vectors in `docs/payload-digest.md`.
 
 use governance::payload::ExactJson;
 use governance::{Digest, Payload};

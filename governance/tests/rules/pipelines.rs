@@ -1,4 +1,4 @@
-//! Requests from pipelines (docs/rules.md, sections 4, 5 and 6; docs/service-accounts.md).
+//! Tests of requests from pipelines (docs/rules.md, sections 4, 5 and 6, and docs/service-accounts.md).
 
 use crate::cast::{approve, codes, everywhere, needs, needs_with, only, opened, state, violations};
 use governance::event::{Actor, TriggerRef};
@@ -16,7 +16,7 @@ use uuid::Uuid;
 pub const DEPLOYMENTS: MemberId = MemberId(Uuid::from_u128(9));
 const TOKEN: Option<TokenId> = Some(TokenId(Uuid::from_u128(71)));
 
-/// The facts with the service account, and with names of Bo and Cy where pipelines run.
+/// Returns facts with the service account, and with Bo's and Cy's GitHub and GitLab usernames.
 fn facts(policies: impl IntoIterator<Item = Policy>) -> Facts {
     let mut facts = everywhere(policies);
     facts.roster = with_account(facts.roster, true);
@@ -30,7 +30,7 @@ pub fn with_account(roster: Roster, active: bool) -> Roster {
     roster.with_pipelines([account], names.map(|(host, name, member)| (host, name.to_owned(), member)))
 }
 
-/// A job with an API token of the owner, which a member started, or who knows who.
+/// Returns the request of a job that uses `owner`'s API token. `started_by` is `None` if the starter is unknown.
 pub fn job(owner: MemberId, started_by: Option<MemberId>) -> RequestInput {
     let triggered_by = started_by.map(|id| TriggerRef { id: Some(id), name: "Cy".into(), verified: false });
     RequestInput {
@@ -63,7 +63,7 @@ fn neither_does_the_person_whose_token_the_job_has() {
         assert!(!request.needs(barred, &facts.roster) && !request.finishers(&facts.roster).contains(&barred));
     }
     assert!(request.needs(BO, &facts.roster) && request.finishers(&facts.roster).contains(&BO));
-    // Who started their own job is one person.
+    // A token owner who also started the job counts as one requester.
     let own = Request::open(job(EL, Some(EL)), &facts, noon()).unwrap().request;
     assert_eq!(own.requesters().iter().collect::<Vec<_>>(), [EL]);
 }
@@ -111,7 +111,7 @@ fn a_job_that_no_known_member_started_is_blocked_for_service_accounts_unless_the
                 assert_eq!(codes(&violations(refusal)), ["unknown-trigger"]);
             }
         }
-        // Of people who ask in person, and of jobs whose starter is known, nothing more is asked.
+        // The setting doesn't affect requests made in person, or jobs with a known starter.
         assert!(Request::open(request_input(), &facts, noon()).is_ok());
         assert!(Request::open(job(owner, Some(CY)), &facts, noon()).is_ok());
     }
@@ -206,7 +206,7 @@ fn people_are_known_by_email_address_id_and_their_names_where_pipelines_run() {
         ("gitlab:octocat", None),
         ("github:sam", Some(BO)),
         ("gitlab:sam", Some(CY)),
-        // Two people have this name, at different places.
+        // Two people have this username, on different code hosts.
         ("sam", None),
         ("stranger@example.com,gitlab:sam", Some(CY)),
         ("Deployments", None),

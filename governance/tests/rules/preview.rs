@@ -1,4 +1,4 @@
-//! What the editor shows before a policy is saved.
+//! Tests of the preview that the policy editor shows before saving.
 
 use governance::action::Actions;
 use governance::policy::PolicyBody;

@@ -1,4 +1,4 @@
-//! When a policy is satisfied (docs/rules.md, section 5).
+//! Tests of evaluating a policy's quorum against a set of approvals (docs/rules.md, section 5).
 
 use crate::cast::{approvals, change_member, deactivate, everywhere, leave, needs, needs_with, only};
 use governance::evaluation::{PolicyVerdict, evaluate};
@@ -44,7 +44,7 @@ fn approvals_are_counted_by_distinct_members_and_more_than_enough_is_enough() {
 #[test]
 fn distinct_teams_are_never_counted_greedily() {
     let two = with(Quorum { min_distinct_teams: 2, ..approvals(0) });
-    // Bo is in SRE and platform: he stands for the one that the other is not in.
+    // Bo is in SRE and platform, so he counts for the team that the other approver isn't in.
     assert!(satisfied(&two, &[BO, ANA]));
     assert!(satisfied(&two, &[BO, CY]));
     for other in [SRE, PLATFORM] {
@@ -119,7 +119,7 @@ fn each_required_org_role_needs_a_holder_among_the_approvers() {
 
 #[test]
 fn all_fields_are_combined_with_and() {
-    // 2 approvals, 2 teams, one from SRE, one from a tech-lead.
+    // The policy needs 2 approvals from 2 teams, including one from SRE and one from a tech lead.
     let gate = production_gate();
     assert!(!satisfied(&gate, &[ANA]), "one approval");
     assert!(!satisfied(&gate, &[BO, CY]), "no tech-lead");
@@ -212,7 +212,7 @@ fn what_a_policy_still_needs_counts_no_one_twice() {
     limited.template.approvers = only(&[CY]);
     let table: [(&Policy, &[MemberId], &str); 13] = [
         (&gate, &[], "2 approvals from 2 different teams, including 1 from SRE and 1 from a tech-lead"),
-        // Ana is in SRE and a tech-lead, so she is enough.
+        // Ana is in SRE and is a tech lead, so her approval is enough.
         (&gate, &[CY], "approval from SRE and a tech-lead"),
         (&gate, &[BO], "approval from a tech-lead and another team"),
         (&gate, &[BO, DI], "1 approval from a tech-lead"),
@@ -223,7 +223,7 @@ fn what_a_policy_still_needs_counts_no_one_twice() {
         (&by_sre, &[ANA], "1 approval"),
         (&limited, &[], "2 approvals from SRE or Cy, including 1 from SRE"),
         (&limited, &[ANA], "1 approval from SRE or Cy"),
-        // Someone could be in both.
+        // One member could be in both teams.
         (&by_teams, &[], "approval from SRE and security"),
         (&by_teams, &[DI], "1 approval from SRE"),
     ];

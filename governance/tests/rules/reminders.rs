@@ -1,4 +1,4 @@
-//! Reminders and escalation of requests that wait long.
+//! Tests of reminders and escalations for requests that stay pending.
 
 use crate::cast::{approved_by, change_member, deactivate, everywhere, kinds, leave, needs, needs_with, only, opened};
 use chrono::TimeDelta;
@@ -17,7 +17,7 @@ fn later(hours: i64) -> Timestamp {
     noon() + TimeDelta::hours(hours)
 }
 
-/// One approval of Ana or Bo; a reminder after 4 hours, and platform is told after 24.
+/// Returns a policy that needs Ana's or Bo's approval, reminds after 4 hours, and escalates to platform after 24.
 fn gate() -> Policy {
     needs_with(1, |policy| {
         policy.template.approvers = only(&[ANA, BO]);
@@ -29,7 +29,7 @@ fn reminders(remind_after: Option<u32>, escalation: Option<(u32, governance::ids
     Reminders { remind_after, escalation: escalation.map(|(after, to)| Escalation { after, to }) }
 }
 
-/// What is told at these hours, one after the other.
+/// Runs the reminder check at each of these hours after noon. Returns the hours that produced events, with their kinds.
 fn told(mut request: Request, facts: &Facts, hours: &[i64]) -> Vec<(i64, Vec<EventKind>)> {
     let mut told = Vec::new();
     for hour in hours {
@@ -41,7 +41,7 @@ fn told(mut request: Request, facts: &Facts, hours: &[i64]) -> Vec<(i64, Vec<Eve
     told
 }
 
-/// Who is told what of an outcome: whom it waits for anew, and the news.
+/// Returns the members who are reminded, and the recipients of each escalation.
 fn heard(before: &Request, outcome: &Outcome, facts: &Facts) -> (BTreeSet<MemberId>, Vec<BTreeSet<MemberId>>) {
     let Audience { news, waiting } = audience(Some(before), outcome, &BTreeSet::new(), &BTreeSet::new(), &facts.roster);
     assert!(news.iter().all(|news| news.kind == NotificationKind::Escalated));
@@ -59,7 +59,7 @@ fn each_stage_comes_once_from_its_time_on() {
     let expected = vec![(4, reminded.clone()), (24, escalated.clone())];
     assert_eq!(told(opened(&facts), &facts, &[0, 3, 4, 4, 5, 23, 24, 25, 160]), expected);
     assert_eq!(opened(&facts).remind(&facts.roster, later(4) - TimeDelta::seconds(1)), None);
-    // What was missed is made up for at once, and not again.
+    // Missed stages fire together at the next check, and only once.
     assert_eq!(told(opened(&facts), &facts, &[30, 31]), [(30, [reminded, escalated].concat())]);
 }
 
@@ -93,7 +93,7 @@ fn the_next_look_is_within_an_hour_and_not_after_a_stage_that_comes_before() {
     for (now, next) in [
         (0, hour),
         (remind - 20, remind),
-        // The reminder has come and was not due: it does not hide the escalation.
+        // A reminder whose time passed without firing doesn't hide the escalation.
         (remind, remind + hour),
         (escalate - 20, escalate),
         (escalate - hour, escalate),

@@ -1,4 +1,4 @@
-//! Replay: what a version of a policy would have done to requests of the past.
+//! Tests of replay, which shows how a policy version would have treated past requests.
 
 use crate::cast::{at, bind, change_environments, deactivate, everywhere, needs, needs_with, only};
 use governance::ids::{EnvironmentId, MemberId};
@@ -8,7 +8,7 @@ use governance::samples::{ANA, API, BO, EL, PRODUCTION, STAGING, facts_with, noo
 use governance::{Action, Facts, Mode, Place, Policy, Request, Scope, Target};
 use std::sync::Arc;
 
-/// El's deployment to production as it was gated under these facts.
+/// Returns El's deployment to production as a past request that was opened under these facts.
 fn past(facts: &Facts, policy: &Policy) -> Past {
     let request = Request::open(request_input(), facts, noon()).unwrap().request;
     Past {
@@ -23,7 +23,7 @@ fn past(facts: &Facts, policy: &Policy) -> Past {
     }
 }
 
-/// What a version at the organization would have changed.
+/// Returns what `version` would have changed for the past request if it had been bound to the organization.
 fn difference(version: &Policy, past: &Past, facts: &Facts) -> Option<Difference> {
     Replay::new(version, &[Place::Organization], facts).see(past)
 }
@@ -92,7 +92,7 @@ fn whether_approvers_differ_is_asked_for_the_requester_of_each_request() {
     let past = past(&facts, &needs(1));
     let own = needs_with(1, |policy| policy.template.requester_can_approve = true);
     assert_eq!(difference(&own, &past, &facts), Some(Difference::AsksOthers));
-    // Without El nobody differs, and El opened it.
+    // The approvers differ only in El, who is the requester.
     let version = needs_with(1, |policy| policy.template.approvers = only(&everyone_but_el(&facts)));
     assert_eq!(difference(&version, &past, &facts), None);
     assert_eq!(difference(&version, &Past { requester: ANA, ..past }, &facts), Some(Difference::AsksOthers));

@@ -1,4 +1,4 @@
-//! Which bindings match (docs/rules.md, section 3).
+//! Tests of which bindings match an action and a target (docs/rules.md, section 3).
 
 use crate::cast::{approvals, at, bind, change_environments, everywhere, matched, needs, needs_with};
 use governance::evaluation::Rule;
@@ -11,7 +11,7 @@ use governance::{Action, Gate, Mode, Place, Scope, Target};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// One policy at each of the four places where production stands.
+/// Returns facts with one policy at each level: organization, project, cluster and environment.
 fn four_levels() -> governance::Facts {
     facts_with([
         (policy(1, "1 organization", Scope::Organization, approvals(1)), Place::Organization),

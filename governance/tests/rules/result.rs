@@ -1,4 +1,4 @@
-//! Reporting on an execution (docs/rules.md, section 8).
+//! Tests of reporting the result of an execution (docs/rules.md, section 8).
 
 use crate::cast::{approved_by, deactivate, everywhere, kinds, needs, opened};
 use chrono::TimeDelta;

@@ -1,4 +1,4 @@
-//! Approving, rejecting and retracting (docs/rules.md, section 7).
+//! Tests of approving, rejecting and retracting (docs/rules.md, section 7).
 
 use crate::cast::{
     approve, approved_by, at, change_member, deactivate, everywhere, kinds, leave, needs, needs_with, only, opened,
@@ -212,7 +212,7 @@ fn a_comment_is_kept_without_the_space_around_it() {
 
 #[test]
 fn members_of_several_teams_complete_the_briefs_example() {
-    // Bo is in SRE and platform, Di in security: no tech-lead until Ana approves.
+    // Bo is in SRE and platform, and Di is in security. A tech lead is missing until Ana approves.
     let facts = facts();
     let request = approved_by(&facts, &[BO, DI]);
     assert_eq!(state(&request), StateName::Pending);

@@ -1,4 +1,4 @@
-//! Whole policies as plain sentences.
+//! Tests of rendering a policy as an English sentence.
 
 use governance::action::Actions;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};

@@ -1,4 +1,4 @@
-//! The simulator: what would come of a request and of reviews on it.
+//! Tests of the simulator, which predicts the outcome of a request and its reviews.
 
 use crate::cast::{at, bind, change_member, deactivate, everywhere, freeze, needs, needs_with, only};
 use governance::policy::approvers::Ground;
@@ -155,7 +155,7 @@ fn more_than_100_reviews_are_refused_before_anybody_is_looked_up() {
         body.check(&facts(), DI, noon()).unwrap_err().0
     };
     assert_eq!(errors(100).len(), 100, "each of them is nobody here");
-    let [error] = &errors(101)[..] else { panic!("one error") };
+    let [error] = &errors(101)[..] else { panic!("expected one error") };
     assert_eq!((error.field.as_str(), error.message.as_str()), ("reviews", "must be at most 100"));
 }
 

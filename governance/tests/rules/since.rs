@@ -1,4 +1,4 @@
-//! What changed since a request that is asked for again.
+//! Tests of comparing a resubmitted request with the original.
 
 use governance::policy::Mode;
 use governance::request::{PolicySince, RequestInput, Since};

@@ -1,4 +1,4 @@
-//! Who can join by single sign-on, and what groups give.
+//! Tests of single sign-on rules: who can join, and which teams and roles a group grants.
 
 use governance::ids::{OrgRoleId, TeamId};
 use governance::samples::{ANA, BO, DATA, MEMBER, OWNER, PLATFORM, SRE, TECH_LEAD, roster};

@@ -1,4 +1,5 @@
-//! Stacking and observing: nothing overrides, nothing is merged (docs/rules.md, section 3).
+//! Tests of several policies on one request, which never override or merge, and of observe mode (docs/rules.md, section
+//! 3).
 
 use crate::cast::{approvals, approve, approved_by, bind, everywhere, kinds, needs, only, opened, state};
 use governance::event::{EventKind, Happening};
@@ -10,7 +11,7 @@ use governance::{Mode, Place, Refusal, Request, Scope, StateName};
 
 #[test]
 fn every_matched_policy_must_be_satisfied() {
-    // The organization wants 1 approval, the project 2 from SRE.
+    // The organization needs 1 approval. The project needs 2, including 1 from SRE.
     let mut sre = approvals(2);
     sre.required_team_ids.insert(SRE);
     let facts = facts_with([

@@ -1,4 +1,4 @@
-//! Approvals and break-glass that are confirmed with a passkey or a code (docs/rules.md, sections 7 and 9).
+//! Tests of step-up: confirming approvals and break-glass with a passkey or a code (docs/rules.md, sections 7 and 9).
 
 use crate::cast::{approvals, approve, approved_by, everywhere, needs, needs_with, opened, state};
 use crate::delegation::delegated;
@@ -11,7 +11,7 @@ use governance::request::{Outcome, Verdict};
 use governance::samples::{ANA, BO, DI, noon, policy};
 use governance::{Confirmation, Factor, Facts, Mode, Policy, Refusal, Request, Scope, StateName};
 
-/// A policy that asks for so many approvals, each of them confirmed.
+/// Returns a policy that needs `count` approvals, each confirmed by step-up.
 fn confirmed(count: u32) -> Policy {
     needs_with(count, |policy| policy.template.require_step_up = true)
 }

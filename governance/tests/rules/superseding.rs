@@ -1,4 +1,4 @@
-//! Newer requests that ask for the same.
+//! Tests of superseding a request with a newer one that has the same action and target.
 
 use crate::cast::{approvals, approve, approved_by, everywhere, grant, kinds, needs, opened, state};
 use chrono::TimeDelta;
@@ -16,18 +16,19 @@ use uuid::Uuid;
 const NEWER: RequestId = RequestId(Uuid::from_u128(302));
 const CLAIM: ClaimId = ClaimId(Uuid::from_u128(81));
 
-/// Bo asks for the same as El, in #45.
+/// Returns Bo's request #45, which has the same action and target as El's.
 fn newer(facts: &Facts) -> Request {
     Request::open(RequestInput { id: NEWER, number: 45, requester: BO, ..request_input() }, facts, noon())
         .unwrap()
         .request
 }
 
-/// El's request, as it is read while #45 is there.
+/// Returns El's request, marked as superseded by #45.
 fn superseded(facts: &Facts) -> Request {
     Request { superseded_by: Some((NEWER, 45)), ..opened(facts) }
 }
 
+/// Reviews the request as Ana, who acknowledges the newer request with the number `newer`.
 fn knowing(request: Request, facts: &Facts, verdict: Verdict, newer: Option<u64>) -> Result<Request, Refusal> {
     request.review_knowing(facts, ANA, verdict, "", newer, None, noon()).map(|outcome| outcome.request)
 }
@@ -36,7 +37,6 @@ fn aimed(action: Action, target: Target) -> Option<String> {
     Request { target, ..for_action(action, opened(&everywhere([needs(1)]))) }.aim()
 }
 
-/// The same request for another action.
 fn for_action(action: Action, request: Request) -> Request {
     Request { action, definition: Definition::of_built_in(action).unwrap().clone().into(), ..request }
 }

@@ -1,4 +1,4 @@
-//! What a template may say, and how it is refused (docs/rules.md, sections 3 to 5).
+//! Tests of validating policy templates (docs/rules.md, sections 3 to 5).
 
 use governance::action::Actions;
 use governance::analysis::{Change, compare};
@@ -267,7 +267,7 @@ fn leaving_an_action_out_makes_a_policy_weaker() {
 
 #[test]
 fn the_presets_are_the_briefs_three_examples_and_two_more_and_can_be_saved() {
-    // Every organization has its built-in roles; the samples have an owner and no admin.
+    // Every organization has the built-in admin role, but the sample roster lacks it.
     let roster = roster();
     let admin = OrgRole {
         id: OrgRoleId(Uuid::from_u128(34)),

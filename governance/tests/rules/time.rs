@@ -1,4 +1,4 @@
-//! Local days, and lengths of time in words.
+//! Tests of finding the start of a local day, and of formatting durations.
 
 use crate::cast::at;
 use chrono::TimeDelta;
@@ -13,9 +13,9 @@ fn a_local_day_begins_at_midnight_or_with_the_first_minute_that_there_is() {
         ("2026-03-30", Tz::Europe__Berlin, "2026-03-29T22:00:00Z"),
         // Midnight is skipped.
         ("2026-09-06", Tz::America__Santiago, "2026-09-06T04:00:00Z"),
-        // Midnight comes twice.
+        // Midnight occurs twice.
         ("2025-11-02", Tz::America__Havana, "2025-11-02T04:00:00Z"),
-        // The whole day is skipped: it begins with the next.
+        // The whole day is skipped, so the result is the start of the next day.
         ("2011-12-30", Tz::Pacific__Apia, "2011-12-30T10:00:00Z"),
     ] {
         assert_eq!(start_of_day(day.parse().unwrap(), zone), at(start), "{day} in {zone}");

@@ -1,4 +1,4 @@
-//! Deciding several requests together.
+//! Tests of which requests can be reviewed together in one batch.
 
 use crate::cast::opened;
 use governance::payload::digest;

@@ -1,4 +1,4 @@
-//! What the doors show of a request.
+//! Tests of `RequestView`, the representation of a request that all interfaces show.
 
 use crate::cast::{approvals, approve, approved_by, bind, deactivate, everywhere, leave, needs, opened};
 use chrono::TimeDelta;
@@ -44,7 +44,7 @@ fn a_count_of_approvers_leaves_out_the_requester_and_reviewers() {
     }
 }
 
-/// A policy that only members of this team can approve.
+/// Returns a policy that only members of `team` can approve.
 fn only_by(number: u128, name: &str, team: TeamId) -> Policy {
     let mut policy = policy(number, name, Scope::Organization, approvals(1));
     policy.template.approvers = Some(Approvers { teams: [team].into(), ..Approvers::default() });

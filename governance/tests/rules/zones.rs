@@ -1,4 +1,4 @@
-//! Time zones: their names, and the rules that are in force, now and in years far ahead.
+//! Tests of time zone names, and of time zone rules now and far in the future.
 
 use crate::cast::{at, everywhere, needs_with};
 use chrono::{NaiveDate, NaiveDateTime, Offset, TimeDelta, TimeZone};
@@ -9,7 +9,7 @@ use governance::wire::simulations::{SimulationBody, SimulationView};
 use governance::zone::Tz;
 use std::collections::BTreeSet;
 
-/// Each with its local time, and whether that is from 9 to 17.
+/// Zones whose rules changed recently, each with an instant, its local time, and whether that's within office hours.
 const WINTER_OF_2026: [(Tz, &str, &str, bool); 4] = [
     (Tz::America__Vancouver, "2026-12-18T16:30:00Z", "09:30", true),
     (Tz::America__Edmonton, "2026-12-18T15:30:00Z", "09:30", true),
@@ -55,7 +55,7 @@ fn summer_time_goes_on_in_years_far_ahead() {
         (Tz::America__New_York, "2450-07-15T17:00:00Z", "13:00 EDT"),
         (Tz::Europe__Berlin, "2487-01-15T11:00:00Z", "12:00 CET"),
         (Tz::Europe__Berlin, "2487-07-15T11:00:00Z", "13:00 CEST"),
-        // The last instant that can be asked for.
+        // The latest time that the simulator accepts.
         (Tz::America__New_York, "9999-12-31T23:59:59Z", "18:59 EST"),
     ] {
         assert_eq!(at(when).with_timezone(&zone).format("%H:%M %Z").to_string(), clock, "{when} in {zone}");
@@ -75,7 +75,7 @@ fn where_a_zone_has_no_abbreviation_its_offset_is_told() {
     }
 }
 
-/// Zones are stored by name, so a name that there was once has to stay.
+/// Zones are stored by name, so a name from an earlier release must stay valid.
 #[test]
 fn names_are_those_of_the_data_and_of_every_earlier_release() {
     let ours: BTreeSet<&str> = Tz::all().map(Tz::name).collect();
@@ -125,8 +125,9 @@ fn a_name_that_no_zone_has_is_answered_with_the_one_that_was_meant() {
     assert!(long.parse::<Tz>().unwrap_err().to_string().ends_with("Use a name such as Europe/Istanbul."));
 }
 
-/// Another library, with data of early 2025, agrees on that year: on each half hour of the days around changes of the
-/// clock, both ways. Only the hour at which Moldova changes was corrected since.
+/// Compares conversions in both directions with `chrono_tz`, for each half hour around the clock changes of 2025.
+///
+/// Moldova is excluded, because its transition hour was corrected after `chrono_tz`'s data from early 2025.
 #[test]
 fn offsets_are_those_that_another_library_finds() {
     let midnight = |day: NaiveDate| day.and_hms_opt(0, 0, 0).unwrap();

@@ -1,4 +1,4 @@
-//! Who is alerted of what, whether they want it or not.
+//! Tests of who receives break-glass alerts, which members can't turn off.
 
 use super::{deployments, end, only_holders};
 use crate::cast::{deactivate, everywhere};
@@ -8,12 +8,11 @@ use governance::samples::{ANA, BO, CY, DI, EL};
 use governance::{Facts, Permission};
 use std::collections::BTreeSet;
 
-/// Every kind of event that belongs to break-glass.
 fn of_break_glass() -> impl Iterator<Item = EventKind> {
     EventKind::ALL.iter().copied().filter(|kind| kind.key().starts_with("break_glass."))
 }
 
-/// Ana and El have `security.alerts`, Bo and El may review, and Di is an owner without either.
+/// Returns facts in which Ana and El have `security.alerts`, Bo and El can review, and Di is an owner with neither.
 fn facts() -> Facts {
     let mut facts = everywhere([]);
     only_holders(&mut facts, &[], Permission::SecurityAlerts);
@@ -54,9 +53,9 @@ fn each_kind_is_told_to_those_whom_it_concerns() {
             EventKind::BreakGlassReviewDue => &[BO, EL],
             EventKind::BreakGlassFrequent => &[ANA, DI, EL],
             EventKind::FollowUpOverdue => &[BO, EL],
-            // Its review was told of; the owner alone hears of what it asks for.
+            // The review already raised an alert. Only a follow-up's owner is notified of the follow-up.
             EventKind::FollowUpAsked | EventKind::FollowUpDone => &[],
-            other => panic!("{} is told to nobody", other.key()),
+            other => panic!("{} has no expected recipients", other.key()),
         };
         assert_eq!(alerted(kind, &facts.roster), expected.iter().copied().collect(), "{}", kind.key());
     }

@@ -1,4 +1,4 @@
-//! What is told of a request that a session bypasses.
+//! Tests of opening a request under a break-glass session, and of the events that record the bypass.
 
 use super::{SESSION, broken, deployments, end, hold, second, session};
 use crate::cast::{at, bind, everywhere, freeze, kinds, needs, needs_with, state};

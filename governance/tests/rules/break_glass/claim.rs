@@ -1,4 +1,4 @@
-//! The claim of a bypassed request.
+//! Tests of claiming a request that was approved through break-glass.
 
 use super::{SESSION, broken, deployments, end, hold, second, session};
 use crate::cast::{
@@ -22,7 +22,7 @@ fn bypassed(facts: &Facts) -> Request {
     Request::open(request_input(), facts, noon()).unwrap().request
 }
 
-/// The claim, of an approved request held against what is said of it before.
+/// Claims the request as El. If it's approved, also asserts that `claim_violations` predicted the result.
 fn claim_at(request: Request, facts: &Facts, when: Timestamp) -> ClaimDecision {
     let (approved, foreseen) = (request.state_at(when) == StateName::Approved, request.claim_violations(facts, when));
     let decision = request.claim(facts, Actor::member(EL), CLAIM, payload::digest(None), when).unwrap();
@@ -136,7 +136,7 @@ fn a_target_that_is_gone_stops_the_claim_of_what_the_organization_wide_session_s
     assert_eq!(refused(&claim_at(request, &facts, noon())), ["target-gone"]);
 }
 
-/// The claim is refused because the session is over, and the approval ends with that.
+/// Asserts that the claim was refused because the session ended, and that the request expired.
 #[track_caller]
 fn is_over(decision: &ClaimDecision) {
     assert_eq!(refused(decision), ["break-glass-over"]);

@@ -1,4 +1,4 @@
-//! What a session covers, for whom, and from when until when.
+//! Tests of which actions, targets, actors and times a break-glass session covers.
 
 use super::{broken, deployments, end, hold, second, session};
 use crate::cast::{bind, change_member, codes, deactivate, everywhere, freeze, needs, needs_with};
@@ -22,7 +22,7 @@ fn decision(facts: &Facts, action: Action, target: &Target, when: Timestamp) -> 
     decide(facts, &Actor::member(EL), action, target, "because", when)
 }
 
-/// What the gate says to El's deployment to production.
+/// Returns the gate's decision on El's deployment to production.
 fn deploy_at(facts: &Facts, when: Timestamp) -> Gate {
     decision(facts, Action::ReleaseDeploy, &TO_PRODUCTION, when).gate
 }
@@ -50,7 +50,7 @@ fn each_level_of_scope_covers_what_stands_there_and_nothing_else() {
         (Place::Project(API), &[TO_API, TO_STAGING, TO_PRODUCTION, STAGING_ON_EU_1]),
         (Place::Environment(PRODUCTION), &[TO_PRODUCTION]),
         (Place::Environment(STAGING), &[TO_STAGING, STAGING_ON_EU_1]),
-        // The cluster by itself, what it hosts, and what names it.
+        // The cluster itself, the environment that it hosts, and a target that names it.
         (Place::Cluster(EU_1), &[TO_EU_1, TO_PRODUCTION, STAGING_ON_EU_1]),
     ];
     for (place, covered) in table {

@@ -1,4 +1,4 @@
-//! The end of a session: by its time, or before.
+//! Tests of ending a break-glass session, by expiry or by revocation.
 
 use super::{SESSION, deployments, end, only_holders, second};
 use crate::cast::{change_member, deactivate, everywhere, grant};

@@ -1,4 +1,4 @@
-//! What can be asked for, and within which limits sessions are started.
+//! Tests of validating a new break-glass session, and of the organization's limits on starting one.
 
 use super::{SESSION, broken, deployments, end, second};
 use crate::cast::at;
@@ -123,15 +123,15 @@ fn a_month_begins_at_midnight_in_the_zone_of_the_organization() {
         (Tz::Pacific__Kiritimati, "2026-01-31T10:00:00Z", "2026-01-31T10:00:00Z"),
         (Tz::Pacific__Honolulu, "2026-02-01T09:59:59Z", "2026-01-01T10:00:00Z"),
         (Tz::Pacific__Honolulu, "2026-02-01T10:00:00Z", "2026-02-01T10:00:00Z"),
-        // The clocks change within the month: it began by the old time.
+        // The UTC offset changes during the month. The month's start uses the earlier offset.
         (Tz::Europe__Berlin, "2026-03-31T21:59:59Z", "2026-02-28T23:00:00Z"),
         (Tz::Europe__Berlin, "2026-03-31T22:00:00Z", "2026-03-31T22:00:00Z"),
         (Tz::Europe__Berlin, "2026-10-31T22:59:59Z", "2026-09-30T22:00:00Z"),
-        // Its first midnight comes twice: it begins with the first.
+        // Midnight occurs twice on the first day. The month starts at the first occurrence.
         (Tz::America__Havana, "2020-11-01T04:00:00Z", "2020-11-01T04:00:00Z"),
         (Tz::America__Havana, "2020-11-01T05:30:00Z", "2020-11-01T04:00:00Z"),
         (Tz::America__Havana, "2020-11-01T03:59:59Z", "2020-10-01T04:00:00Z"),
-        // Its first midnight was skipped: it began with the first hour that there was.
+        // Midnight is skipped on the first day. The month starts at the first valid hour.
         (Tz::America__Asuncion, "2023-10-15T12:00:00Z", "2023-10-01T04:00:00Z"),
         (Tz::America__Asuncion, "2023-10-01T04:00:00Z", "2023-10-01T04:00:00Z"),
         (Tz::America__Asuncion, "2023-10-01T03:59:59Z", "2023-09-01T04:00:00Z"),

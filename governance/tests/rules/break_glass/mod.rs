@@ -1,4 +1,4 @@
-//! Break-glass (docs/rules.md, section 9), one sentence a test.
+//! Tests of break-glass sessions (docs/rules.md, section 9), and their shared fixtures.
 
 mod alerts;
 mod bypass;
@@ -18,10 +18,10 @@ use governance::samples::{EL, noon};
 use governance::{Action, Facts, Permission, Place, Timestamp};
 use uuid::Uuid;
 
-/// The session of [`session`].
+/// The id of the session that [`session`] returns.
 pub const SESSION: BreakGlassSessionId = BreakGlassSessionId(Uuid::from_u128(401));
 
-/// El's session for these actions at these places, from noon on for an hour.
+/// Returns El's session for these actions and places. It starts at noon and lasts an hour.
 pub fn session(actions: &[Action], scope: &[Place]) -> Session {
     Session {
         id: SESSION,
@@ -39,35 +39,33 @@ pub fn session(actions: &[Action], scope: &[Place]) -> Session {
     }
 }
 
-/// The end of [`session`].
 pub fn end() -> Timestamp {
     noon() + TimeDelta::hours(1)
 }
 
-/// One second.
 pub fn second() -> TimeDelta {
     TimeDelta::seconds(1)
 }
 
-/// El's session for deployments everywhere.
+/// Returns El's session for deployments in the whole organization.
 pub fn deployments() -> Session {
     session(&[Action::ReleaseDeploy], &[Place::Organization])
 }
 
-/// El may break the glass, and holds this session.
+/// Gives El the permission to start break-glass, and makes `session` the only session.
 pub fn hold(facts: &mut Facts, session: Session) {
     grant(facts, &[EL], &[Permission::BreakGlassInitiate]);
     facts.sessions = Sessions::new([session], None);
 }
 
-/// A policy that asks for an approval everywhere, and El's session for deployments everywhere.
+/// Returns facts with an organization-wide policy that needs one approval, and with [`deploy_session`].
 pub fn broken() -> Facts {
     let mut facts = everywhere([needs(1)]);
     hold(&mut facts, deployments());
     facts
 }
 
-/// The roster in which nobody but these members holds a permission.
+/// Changes the roster so that only `holders` have `permission`.
 pub fn only_holders(facts: &mut Facts, holders: &[MemberId], permission: Permission) {
     let without = facts.roster.roles().cloned().map(|mut role| {
         role.permissions.remove(&permission);

@@ -1,4 +1,4 @@
-//! The review of an ended session, and what it asks for.
+//! Tests of reviewing an ended break-glass session, and of the review's follow-ups.
 
 use super::{SESSION, deployments, end, second};
 use crate::cast::{at, deactivate, everywhere, grant};
@@ -10,7 +10,7 @@ use governance::zone::Tz;
 use governance::{Facts, Permission, Refusal};
 use uuid::Uuid;
 
-/// Bo may review; El, the holder, may as well.
+/// Returns facts in which Bo and El, the holder, have the permission to review sessions.
 fn facts() -> Facts {
     let mut facts = everywhere([]);
     grant(&mut facts, &[BO, EL], &[Permission::BreakGlassReview]);

@@ -1,4 +1,4 @@
-//! Break-glass in words.
+//! Tests of the text and serialization of break-glass events and refusals.
 
 use super::{deployments, end};
 use chrono::NaiveDate;

@@ -11,12 +11,13 @@ use governance::{ActionType, Target};
 use sea_orm::{ConnectionTrait, DatabaseBackend, QueryOrder, QueryTrait, Statement};
 use service::directory::members;
 use service::policies;
+use service::store::cache::open_requests::Approvable;
+use service::store::cache::search_index;
 use service::store::entities::requests::Column;
 use service::store::requests::{select_approved_by_some, select_belonging, select_due};
 use service::store::search::{self, Criteria, Order, Part, States, Text};
 use service::store::superseding::select_older;
-use service::store::unfinished::Approvable;
-use service::store::{Store, Tx, facts, insights, texts};
+use service::store::{Store, Tx, facts, insights};
 use uuid::Uuid;
 
 /// 10,000 requests, of which 500 are pending.
@@ -165,7 +166,7 @@ async fn a_search_reads_only_the_requests_that_it_does_not_know() {
     let (world, cast, _) = busy().await;
     let tx = world.system.store.read().await.unwrap();
     // The history is numbered from 1,000.
-    let newer = texts::select(cast.organization, 10_900).build(tx.get_database_backend());
+    let newer = search_index::select(cast.organization, 10_900).build(tx.get_database_backend());
     let seen = plan(&tx, newer).await;
     assert!(!scans(&seen), "{seen:#?}");
 }

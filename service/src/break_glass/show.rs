@@ -1,7 +1,7 @@
 //! Looking at one session, and at the requests that belong to sessions.
 
 use super::view;
-use crate::store::unfinished::look;
+use crate::store::cache::open_requests::look;
 use crate::store::{alerts, break_glass, facts, log, members};
 use crate::{Caller, Error, System, requests};
 use governance::StateName;

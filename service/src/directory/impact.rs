@@ -5,8 +5,8 @@
 //! what it would do ([`Error::Unconfirmed`]) until the caller confirms it by the digest of just that:
 //! where it would do something else by then, it is refused again.
 
+use crate::store::cache::open_requests::look_or_read;
 use crate::store::search::{self, Criteria, Order, States};
-use crate::store::unfinished::look_or_read;
 use crate::store::{Tx, break_glass, facts};
 use crate::{Caller, Error, System};
 use governance::ids::MemberId;

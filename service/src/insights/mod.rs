@@ -11,8 +11,8 @@ pub use recent::{Compared, Recent, recent};
 pub use requests::{NamedPart, Part, RequestFilter, named_part, requests};
 pub use table::{Table, table};
 
+use crate::store::cache::open_requests::look;
 use crate::store::insights::{self as stored, counting};
-use crate::store::unfinished::look;
 use crate::store::{Tx, facts, organizations};
 use crate::{Caller, Error, System};
 use chrono::{Days, NaiveDate, TimeDelta};

@@ -1,6 +1,6 @@
 //! The figures of the first page: the last 7 days, compared with the 7 before. They take as long after years as after a week.
 
-use crate::store::unfinished::look;
+use crate::store::cache::open_requests::look;
 use crate::store::{break_glass, facts, insights as stored};
 use crate::{Caller, Error, System};
 use chrono::Days;

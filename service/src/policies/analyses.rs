@@ -2,11 +2,12 @@
 
 use crate::Error;
 use crate::blocking::blocking;
+use crate::store::cache::{OrgCache, lock};
 use chrono::NaiveDate;
 use governance::analysis::PolicyFinding;
 use governance::ids::OrganizationId;
 use governance::{Facts, Timestamp};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use tokio::sync::Semaphore;
 
 /// How many analyses run at once. Each keeps a core busy for up to a second.
@@ -19,14 +20,12 @@ const REMEMBERED: usize = 32;
 #[derive(Debug)]
 pub(crate) struct Analyses {
     permits: Arc<Semaphore>,
-    /// The ones that were asked for last stand at the end.
-    cached: Mutex<Vec<CachedFindings>>,
+    cached: OrgCache<Option<CachedFindings>>,
 }
 
 /// What was found, and on what.
 #[derive(Debug)]
 struct CachedFindings {
-    organization: OrganizationId,
     /// A change of the clocks comes into sight as days go by.
     day: NaiveDate,
     facts: Facts,
@@ -35,7 +34,7 @@ struct CachedFindings {
 
 impl Default for Analyses {
     fn default() -> Self {
-        Self { permits: Arc::new(Semaphore::new(AT_ONCE)), cached: Mutex::default() }
+        Self { permits: Arc::new(Semaphore::new(AT_ONCE)), cached: OrgCache::default() }
     }
 }
 
@@ -58,14 +57,10 @@ impl Analyses {
         facts: &Facts,
         now: Timestamp,
     ) -> Option<Vec<PolicyFinding>> {
-        let mut all = self.cached.lock().unwrap_or_else(PoisonError::into_inner);
-        let fits = |cached: &CachedFindings| {
-            cached.organization == organization && cached.day == now.date_naive() && cached.facts == *facts
-        };
-        let cached = all.iter().position(fits).map(|at| all.remove(at))?;
-        let found = cached.found.clone();
-        all.push(cached);
-        Some(found)
+        let entry = self.cached.entry(organization);
+        let cached = lock(&entry);
+        let current = cached.as_ref().filter(|cached| cached.day == now.date_naive() && cached.facts == *facts);
+        current.map(|cached| cached.found.clone())
     }
 
     /// Remembers what was found, instead of what was found in the same organization before.
@@ -76,12 +71,8 @@ impl Analyses {
         now: Timestamp,
         found: Vec<PolicyFinding>,
     ) {
-        let mut all = self.cached.lock().unwrap_or_else(PoisonError::into_inner);
-        all.retain(|cached| cached.organization != organization);
-        if all.len() >= REMEMBERED {
-            all.remove(0);
-        }
-        all.push(CachedFindings { organization, day: now.date_naive(), facts, found });
+        *lock(&self.cached.entry(organization)) = Some(CachedFindings { day: now.date_naive(), facts, found });
+        self.cached.set_size_and_evict(organization, 1, REMEMBERED);
     }
 }
 

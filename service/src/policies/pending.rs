@@ -1,6 +1,6 @@
 //! Changes of policies and bindings that wait for approval, so that everyone sees what is under way.
 
-use crate::store::unfinished::look;
+use crate::store::cache::open_requests::look;
 use crate::store::{facts, policies};
 use crate::{Caller, Error, System};
 use governance::Facts;

@@ -1,6 +1,6 @@
 //! How many requests wait, for the tabs and for the navigation of every page.
 
-use crate::store::unfinished::{All, look};
+use crate::store::cache::open_requests::{All, look};
 use crate::store::{Tx, facts};
 use crate::{Caller, Error, System};
 use governance::request::{STALE_AFTER, StateName};

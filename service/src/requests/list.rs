@@ -3,8 +3,8 @@
 use super::filter::Filter;
 use crate::blocking::blocking_if_many;
 use crate::page::Seek;
+use crate::store::cache::open_requests::{Approvable, look};
 use crate::store::search::{self, Criteria, Cursor, Order, Part, States};
-use crate::store::unfinished::{Approvable, look};
 use crate::store::{Tx, facts, requests};
 use crate::{Caller, Error, System};
 use governance::wire::Page;

@@ -1,7 +1,7 @@
 //! Pending requests that a change of a policy left under an older version.
 
+use crate::store::cache::open_requests::{Frozen, look};
 use crate::store::policies;
-use crate::store::unfinished::{Frozen, look};
 use crate::{Caller, Error, System};
 use governance::StateName;
 use governance::ids::TemplateId;

@@ -3,7 +3,8 @@
 
 use super::act::act_alone;
 use super::reminders;
-use crate::store::{Tx, facts, quorums, requests};
+use crate::store::cache::quorums;
+use crate::store::{Tx, facts, requests};
 use crate::{Error, System, break_glass, delegations, notifications};
 use governance::ids::{OrganizationId, RequestId};
 use governance::{Facts, Request, StateName, Timestamp};
@@ -48,7 +49,7 @@ async fn outdated(tx: &Tx, system: &System, now: Timestamp) -> Result<Vec<(Organ
     let mut found = Vec::new();
     for mark in quorums::marks(tx).await? {
         let mut all_agree = true;
-        for ids in system.store.quorums.since(tx, mark).await?.chunks(IN_MEMORY) {
+        for ids in system.store.caches.quorums.since(tx, mark).await?.chunks(IN_MEMORY) {
             let roster = facts::roster(tx, mark.organization).await?;
             for request in quorums::reviewed(tx, ids, now).await? {
                 let is_approved = request.state.name() == StateName::Approved;
@@ -60,7 +61,7 @@ async fn outdated(tx: &Tx, system: &System, now: Timestamp) -> Result<Vec<(Organ
             }
         }
         if all_agree {
-            system.store.quorums.note(mark);
+            system.store.caches.quorums.note(mark);
         }
     }
     Ok(found)

@@ -1,10 +1,10 @@
 //! Connecting.
 
+use super::cache::Caches;
 use super::cancellation::run_to_completion;
-use super::facts::FactsCache;
-use super::turns::{Earlier, Turns};
+use super::group_commit::{Earlier, Turns};
 use super::tx::Purpose;
-use super::{Changes, Outage, Statements, Tx, outage, quorums, texts, unfinished};
+use super::{Changes, Outage, Statements, Tx, outage};
 use crate::Error;
 use sea_orm::sqlx::Connection;
 use sea_orm::{
@@ -27,11 +27,7 @@ pub struct Store {
     pub(super) changes: Changes,
     /// Whether what is told is mailed, too.
     pub(super) mails: bool,
-    /// What this process keeps of organizations.
-    pub(super) facts_cache: FactsCache,
-    pub(super) unfinished: unfinished::Kept,
-    pub(super) texts: texts::Kept,
-    pub(crate) quorums: quorums::Checked,
+    pub(crate) caches: Caches,
     /// Where this is for one page alone.
     pub(super) page: Option<Page>,
     /// Places for pages that keep their connection.
@@ -93,10 +89,7 @@ impl Store {
             turns: Turns::default(),
             changes: Changes::default(),
             mails: false,
-            facts_cache: FactsCache::default(),
-            unfinished: unfinished::Kept::default(),
-            texts: texts::Kept::default(),
-            quorums: quorums::Checked::default(),
+            caches: Caches::default(),
             page: None,
             places: Arc::new(Semaphore::new(PLACES)),
             in_memory,

@@ -2,7 +2,7 @@
 //! ([`erasures`](super::erasures)).
 
 use super::entities::{events, organizations};
-use super::{Tx, alerts, audit, deliveries, json};
+use super::{Tx, audit, json, reactions};
 use crate::{Caller, Error, System};
 use chrono::SubsecRound;
 use governance::Timestamp;
@@ -58,12 +58,7 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
     audit::link_new(tx, organization, newest, &mut rows).await?;
     let rows = rows.into_iter().map(|row| row.into_active_model().reset_all());
     events::Entity::insert_many(rows).exec_without_returning(&**tx).await?;
-    let appended = || new.iter().zip(ids.iter().copied());
-    let numbered = appended().zip(last - count + 1..);
-    alerts::raise(tx, organization, numbered.map(|((event, id), sequence)| (event, id, sequence))).await?;
-    let kinds = appended().map(|(event, id)| (event.happening.kind(), id));
-    deliveries::enqueue(tx, organization, kinds, at.unwrap_or_default()).await?;
-    tx.changed(organization);
+    reactions::on_events(tx, organization, new, &ids, last - count + 1).await?;
     Ok(ids)
 }
 

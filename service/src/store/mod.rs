@@ -2,7 +2,7 @@
 //!
 //! A verb works in one [`Tx`]. Dropping it undoes everything; [`Tx::commit`] keeps it. On SQLite a
 //! writing transaction takes the write lock at its start (`BEGIN IMMEDIATE`), and writers of this
-//! process take turns and share a commit (`turns.rs`); on PostgreSQL a writer locks its organization first, and other rows
+//! process take turns and share a commit (`group_commit.rs`); on PostgreSQL a writer locks its organization first, and other rows
 //! only after that, so that writers don't deadlock. A write for a caller begins with [`Store::write_as`], which takes that lock.
 
 pub mod account_links;
@@ -12,6 +12,7 @@ pub mod alerts;
 pub mod audit;
 pub mod bound_inputs;
 pub mod break_glass;
+pub mod cache;
 mod cancellation;
 mod changes;
 pub mod code_host_ids;
@@ -30,11 +31,11 @@ pub mod factors;
 pub mod facts;
 pub mod first_approval;
 pub mod follow_ups;
+mod group_commit;
 pub mod idempotency;
 pub mod insights;
 pub mod invitations;
 mod json;
-mod kept;
 pub mod known_browsers;
 pub mod log;
 pub mod logins;
@@ -49,7 +50,7 @@ pub mod pipeline_sessions;
 pub mod policies;
 mod prepared;
 pub mod providers;
-pub mod quorums;
+mod reactions;
 mod related;
 pub mod reminders;
 pub mod replay;
@@ -66,21 +67,18 @@ pub mod signing;
 mod statements;
 pub mod superseding;
 pub mod teams;
-pub mod texts;
 pub mod tokens;
-mod turns;
 mod tx;
-pub mod unfinished;
 pub(crate) mod watch;
 pub mod webhooks;
 pub mod wrong_codes;
 
 pub use changes::{Changes, Following};
 pub use connect::Store;
+pub use group_commit::answering;
 pub use outage::Outage;
 pub use related::Attached;
 pub use statements::Statements;
-pub use turns::answering;
 pub use tx::Tx;
 
 use crate::Error;

@@ -2,11 +2,11 @@
 //! hear of it, and keep its executor in line.
 
 use super::entities::{claims, events as log, payloads, requests, reviews};
-use super::notifications::{self, Acting};
+use super::notifications::Acting;
 use super::prepared::{Prepared, parameter};
 use super::related::{self, Attached, Related};
 use super::search::{found_by, probe, reviewed, risk_rank};
-use super::{Tx, actions, events, executions, facts, json, reminders, superseding};
+use super::{Tx, actions, events, facts, json, reactions, reminders, superseding};
 use crate::Error;
 use governance::action::Definition;
 use governance::event::{EventKind, Happening};
@@ -277,8 +277,7 @@ pub async fn insert(
     found_by::insert(tx, organization, request, &facts.directory).await?;
     let events = events::append(tx, organization, outcome.events()).await?;
     let acting = Acting::default().and(outcome);
-    notifications::tell(tx, organization, None, outcome, &events, &acting, facts).await?;
-    let execution = executions::follow(tx, organization, None, outcome, facts).await?;
+    let execution = reactions::on_request_outcome(tx, organization, None, outcome, &events, &acting, facts).await?;
     let attached = Attached { media_type: payload.map(|payload| payload.media_type().to_owned()), execution };
     Ok(LoadedRequest { request: request.clone(), organization, attached, version: 1, acting })
 }
@@ -328,8 +327,8 @@ pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &
     let organization = loaded.organization;
     let events = events::append(tx, organization, outcome.events()).await?;
     let acting = loaded.acting.clone().and(outcome);
-    notifications::tell(tx, organization, Some(&loaded.request), outcome, &events, &acting, facts).await?;
-    let execution = executions::follow(tx, organization, Some(loaded), outcome, facts).await?;
+    let execution =
+        reactions::on_request_outcome(tx, organization, Some(loaded), outcome, &events, &acting, facts).await?;
     let attached = Attached { execution, ..loaded.attached.clone() };
     Ok(LoadedRequest { request: request.clone(), organization, attached, version: loaded.version + 1, acting })
 }

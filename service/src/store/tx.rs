@@ -1,10 +1,11 @@
 //! A transaction, and the check of permissions that every verb makes in it.
 
+use super::cache::{Caches, FactsCache};
 use super::cancellation::run_to_completion;
 use super::connect::Page;
-use super::facts::{FactsCache, Snapshot, snapshot, snapshot_for_change};
-use super::turns::Turn;
-use super::{Changes, Statements, Store, texts, unfinished};
+use super::facts::{Snapshot, snapshot, snapshot_for_change};
+use super::group_commit::Turn;
+use super::{Changes, Statements, Store};
 use crate::{Caller, Error};
 use governance::Permission;
 use governance::ids::OrganizationId;
@@ -29,9 +30,7 @@ struct Inner {
     changed: Mutex<BTreeSet<OrganizationId>>,
     /// Whether what is told is mailed, too.
     mails: bool,
-    facts_cache: FactsCache,
-    unfinished: unfinished::Kept,
-    texts: texts::Kept,
+    caches: Caches,
     /// Whether all its statements see the same state, but for what it changes itself.
     sees_one_state: bool,
     /// What it saw of organizations, where it changes nothing.
@@ -65,9 +64,7 @@ impl Tx {
             changes: store.changes.clone(),
             changed: Mutex::default(),
             mails: store.mails,
-            facts_cache: store.facts_cache.clone(),
-            unfinished: store.unfinished.clone(),
-            texts: store.texts.clone(),
+            caches: store.caches.clone(),
             snapshots: Mutex::default(),
             locked: OnceLock::new(),
             reads,
@@ -86,23 +83,13 @@ impl Tx {
         self.0.began
     }
 
-    /// What this process keeps of organizations.
     pub(super) fn facts_cache(&self) -> &FactsCache {
-        &self.0.facts_cache
+        &self.0.caches.facts
     }
 
-    /// The unfinished requests that this process keeps: for transactions that only read.
-    pub(super) fn unfinished(&self) -> Result<&unfinished::Kept, Error> {
-        self.for_reading(&self.0.unfinished)
-    }
-
-    /// The texts of requests that this process keeps: for transactions that only read.
-    pub(super) fn texts(&self) -> Result<&texts::Kept, Error> {
-        self.for_reading(&self.0.texts)
-    }
-
-    fn for_reading<'a, T>(&self, kept: &'a T) -> Result<&'a T, Error> {
-        self.0.reads.then_some(kept).ok_or_else(|| Error::internal("a transaction that writes looks at memory"))
+    /// Fails in a write transaction, which could otherwise cache data that is rolled back.
+    pub(super) fn read_caches(&self) -> Result<&Caches, Error> {
+        self.0.reads.then_some(&self.0.caches).ok_or_else(|| Error::internal("a write transaction used a read cache"))
     }
 
     /// Whether nobody else's commit can come between two of its statements.

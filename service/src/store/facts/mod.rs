@@ -1,10 +1,8 @@
 //! The facts that decisions are taken on.
 
-mod cache;
 mod reading;
 mod snapshot;
 
-pub(in crate::store) use cache::FactsCache;
 pub use snapshot::{CachedFacts, Snapshot, read, snapshot};
 pub(in crate::store) use snapshot::{OptOuts, opt_outs, snapshot_for_change};
 

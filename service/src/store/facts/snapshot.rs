@@ -88,7 +88,7 @@ pub async fn read(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, 
 /// approve what takes a while in a large organization, and most changes of facts are others.
 async fn renew(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
     let mut facts = read(tx, organization).await?;
-    if let Some(before) = tx.facts_cache().last(organization.0) {
+    if let Some(before) = tx.facts_cache().get_any_version(organization) {
         // Nobody changes where one of them approves for another.
         let same = before.roster.clone().with_delegations(facts.roster.delegations().iter().cloned());
         if same == facts.roster {

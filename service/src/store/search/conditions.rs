@@ -1,8 +1,8 @@
 //! Criteria as conditions on a row.
 
 use super::{Along, Criteria, States};
+use crate::store::cache::open_requests::{Approvable, Delegated, Frozen};
 use crate::store::entities::{pending_policies, request_places, request_policies, requests, reviews};
-use crate::store::unfinished::{Approvable, Delegated, Frozen};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::request::StateName;
 use governance::{Timestamp, names};

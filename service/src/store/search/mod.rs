@@ -17,10 +17,10 @@ pub use order::{Cursor, Order, risk_rank};
 pub use text::Text;
 
 use super::Tx;
+use super::cache::open_requests::{Approvable, Unfinished, look};
+use super::cache::search_index::{self, Candidates};
 use super::entities::{request_places, request_policies, requests};
 use super::requests::{due, numbered, of_rows};
-use super::texts::{self, Candidates};
-use super::unfinished::{Approvable, Unfinished, look};
 use crate::Error;
 use conditions::conditions;
 use governance::ids::{MemberId, OrganizationId, TemplateId};
@@ -255,7 +255,9 @@ async fn of_rare_text(
     {
         return Ok(None);
     }
-    let Some(Candidates { mut ids, unknown_through }) = texts::candidates(tx, organization, &words, RARE).await? else {
+    let Some(Candidates { mut ids, unknown_through }) =
+        search_index::candidates(tx, organization, &words, RARE).await?
+    else {
         return Ok(None);
     };
     if let Some(number) = text.number {

@@ -6,16 +6,16 @@
 //! both databases. All of them are read at the first search after a start, after a failover that lost requests, and after a
 //! person was erased, whose reasons can be gone.
 
-use super::entities::requests::{self, Column as C};
-use super::facts::snapshot;
-use super::requests::numbered;
-use super::{Tx, kept};
+use super::{OrgCache, lock};
 use crate::Error;
+use crate::store::Tx;
+use crate::store::entities::requests::{self, Column as C};
+use crate::store::facts::snapshot;
+use crate::store::requests::numbered;
 use governance::ids::{OrganizationId, RequestId};
 use governance::names;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use uuid::Uuid;
 
 /// How many of an organization's requests are found by their words: the newest ones.
@@ -63,20 +63,19 @@ struct Text {
 
 /// The requests whose target or reason can have a text.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Candidates {
+pub(in crate::store) struct Candidates {
     pub ids: Vec<Uuid>,
     /// Requests up to this number are too old to be in memory, so any of them can have it, too.
     pub unknown_through: i64,
 }
 
-/// What this process keeps.
-pub(super) type Kept = kept::Kept<Texts>;
+pub(in crate::store) type SearchIndexCache = OrgCache<Texts>;
 
 /// The columns of [`select`].
 type Row = (Uuid, i64, String, String);
 
 /// The requests that can have all these search keys; `None` if there are more than `most`.
-pub(super) async fn candidates(
+pub(in crate::store) async fn candidates(
     tx: &Tx,
     organization: OrganizationId,
     words: &[String],
@@ -89,7 +88,7 @@ pub(super) async fn candidates(
 async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts, i64) -> T) -> Result<T, Error> {
     let snapshot = snapshot(tx, organization).await?;
     let newest = snapshot.row.request_sequence;
-    let kept = tx.texts()?.of(organization);
+    let kept = tx.read_caches()?.search_index.entry(organization);
     let erased = snapshot.row.erased_people;
     if lock(&kept).erased != erased {
         *lock(&kept) = Texts { erased, ..Texts::default() };
@@ -125,7 +124,7 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
         if texts.newest.max(newest - NEWEST) >= known {
             texts.add(rows);
         }
-        tx.texts()?.weigh(organization, texts.blocks.len() * BLOCK + 1, REQUESTS);
+        tx.read_caches()?.search_index.set_size_and_evict(organization, texts.blocks.len() * BLOCK + 1, REQUESTS);
     }
 }
 
@@ -176,10 +175,6 @@ impl Block {
             self.keys = self.keys.as_str().to_owned();
         }
     }
-}
-
-fn lock(texts: &Mutex<Texts>) -> MutexGuard<'_, Texts> {
-    texts.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The statement that reads the next requests behind a number.

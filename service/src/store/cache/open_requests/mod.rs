@@ -12,11 +12,12 @@ mod news;
 
 pub use needs::{Approvable, Delegated};
 
-use super::entities::organizations;
-use super::facts::snapshot;
-use super::search::{Cursor, Order, Part};
-use super::{Tx, kept};
+use super::{OrgCache, lock};
 use crate::Error;
+use crate::store::Tx;
+use crate::store::entities::organizations;
+use crate::store::facts::snapshot;
+use crate::store::search::{Cursor, Order, Part};
 use governance::ids::{MemberId, OrganizationId, TemplateId};
 use governance::impact::Blocked;
 use governance::policy::{Approval, Policy};
@@ -25,7 +26,7 @@ use needs::Answers;
 use news::News;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;
 
@@ -133,7 +134,7 @@ impl All {
     }
 
     /// The ids of a part of those that fit, in its order.
-    pub(super) fn part(&self, part: &Part, fits: impl Fn(&Unfinished) -> bool) -> Vec<Uuid> {
+    pub(in crate::store) fn part(&self, part: &Part, fits: impl Fn(&Unfinished) -> bool) -> Vec<Uuid> {
         let after = part.after.map(Cursor::rank);
         let place = |request: &&Unfinished| request.cursor(part.order).rank();
         let behind = |request: &&Unfinished| after.is_none_or(|after| place(request) > after);
@@ -170,14 +171,13 @@ impl All {
     }
 }
 
-/// What this process keeps.
-pub(super) type Kept = kept::Kept<Arc<All>>;
+pub(in crate::store) type OpenRequestsCache = OrgCache<Arc<All>>;
 
 /// Looks at the unfinished requests of an organization as a transaction sees them, or a little newer. It has to be one
 /// that only reads: what another one has written may never come to be.
 pub(crate) async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&All) -> T) -> Result<T, Error> {
     let row = snapshot(tx, organization).await?.row;
-    let kept = tx.unfinished()?.of(organization);
+    let kept = tx.read_caches()?.open_requests.entry(organization);
     let all = lock(&kept).clone();
     if !all.lacks(&row, tx) {
         return Ok(work(&all));
@@ -193,7 +193,7 @@ pub(crate) async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl Fn
         }
         all.clone()
     };
-    tx.unfinished()?.weigh(organization, all.requests.len() + 1, REQUESTS);
+    tx.read_caches()?.open_requests.set_size_and_evict(organization, all.requests.len() + 1, REQUESTS);
     Ok(work(&all))
 }
 
@@ -209,8 +209,4 @@ pub(crate) async fn look_or_read<T>(
     let (row, mut all) = (snapshot(tx, organization).await?.row, All::default());
     News::read(tx, &row, &all).await?.add_to(&mut all);
     Ok(work(&all))
-}
-
-fn lock(kept: &Mutex<Arc<All>>) -> MutexGuard<'_, Arc<All>> {
-    kept.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -3,16 +3,17 @@
 //! A quorum depends on the facts and on the request, and no request changes without an event. So while the facts stay, only
 //! requests with new events are read.
 
-use super::Tx;
-use super::entities::{events, organizations, requests};
-use super::requests::{of_rows, select_approved_by_some};
-use super::search::common;
+use super::lock;
 use crate::Error;
+use crate::store::Tx;
+use crate::store::entities::{events, organizations, requests};
+use crate::store::requests::{of_rows, select_approved_by_some};
+use crate::store::search::common;
 use governance::ids::OrganizationId;
 use governance::{Request, StateName, Timestamp};
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QuerySelect};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use uuid::Uuid;
 
 const STATES: [StateName; 2] = [StateName::Pending, StateName::Approved];
@@ -32,12 +33,12 @@ pub(crate) struct Checked(Arc<Mutex<BTreeMap<OrganizationId, Mark>>>);
 impl Checked {
     /// Notes that all agreed.
     pub(crate) fn note(&self, mark: Mark) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(mark.organization, mark);
+        lock(&self.0).insert(mark.organization, mark);
     }
 
     /// The ids of the requests to check.
     pub(crate) async fn since(&self, tx: &Tx, now: Mark) -> Result<Vec<Uuid>, Error> {
-        let before = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&now.organization).copied();
+        let before = lock(&self.0).get(&now.organization).copied();
         match before {
             Some(before) if before == now => Ok(Vec::new()),
             Some(before) if before.facts_version == now.facts_version && before.event_sequence < now.event_sequence => {

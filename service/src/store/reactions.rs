@@ -1,0 +1,53 @@
+//! Everything that an event causes. It's all written in the event's transaction, so nothing is lost, and nothing is sent for a
+//! change that is rolled back.
+//!
+//! | cause | reaction | sent by |
+//! |---|---|---|
+//! | any event | security alerts, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
+//! | any event | deliveries to webhooks | [`outbox::Webhooks`](crate::outbox::Webhooks) |
+//! | any event | updates of open pages and waiting pipelines | the commit |
+//! | an event of a request | notifications, with their mails | [`outbox::Mails`](crate::outbox::Mails) |
+//! | an event of a request | its execution starts, ends or is withdrawn | [`outbox::Executions`](crate::outbox::Executions) |
+
+use super::notifications::{self, Acting};
+use super::requests::LoadedRequest;
+use super::{Tx, alerts, deliveries, executions};
+use crate::Error;
+use governance::Facts;
+use governance::event::Event;
+use governance::ids::{EventId, OrganizationId};
+use governance::request::Outcome;
+
+/// Reacts to events that were just appended to the audit log, from `first_sequence` on.
+pub(super) async fn on_events(
+    tx: &Tx,
+    organization: OrganizationId,
+    events: &[Event],
+    ids: &[EventId],
+    first_sequence: i64,
+) -> Result<(), Error> {
+    let appended = || events.iter().zip(ids.iter().copied());
+    let numbered = appended().zip(first_sequence..).map(|((event, id), sequence)| (event, id, sequence));
+    alerts::raise(tx, organization, numbered).await?;
+    let kinds = appended().map(|(event, id)| (event.happening.kind(), id));
+    let newest = events.iter().map(|event| event.at).max().unwrap_or_default();
+    deliveries::enqueue(tx, organization, kinds, newest).await?;
+    tx.changed(organization);
+    Ok(())
+}
+
+/// Reacts to the outcome of a request, after [`on_events`]. `before` is `None` for a new request. Returns whether the request can
+/// have an execution now.
+pub(super) async fn on_request_outcome(
+    tx: &Tx,
+    organization: OrganizationId,
+    before: Option<&LoadedRequest>,
+    outcome: &Outcome,
+    event_ids: &[EventId],
+    acting: &Acting,
+    facts: &Facts,
+) -> Result<bool, Error> {
+    let previous = before.map(|loaded| &loaded.request);
+    notifications::tell(tx, organization, previous, outcome, event_ids, acting, facts).await?;
+    executions::follow(tx, organization, before, outcome, facts).await
+}

@@ -16,11 +16,6 @@ pub async fn link_new(
     newest: Option<Hash>,
     rows: &mut [events::Model],
 ) -> Result<(), Error> {
-    #[cfg(feature = "unchained")]
-    if UNCHAINED.load(std::sync::atomic::Ordering::Relaxed) {
-        rows.iter_mut().for_each(|row| row.hash = Hash::GENESIS.to_string());
-        return Ok(());
-    }
     let Some(first) = rows.first() else { return Ok(()) };
     let mut hash = match newest {
         Some(hash) => hash,
@@ -34,14 +29,4 @@ pub async fn link_new(
         row.hash = hash.to_string();
     }
     Ok(())
-}
-
-#[cfg(feature = "unchained")]
-static UNCHAINED: std::sync::atomic::AtomicBool = std::sync::atomic::AtomicBool::new(false);
-
-/// Appends events with a constant for a hash, or with hashes again: what `benches/chain.rs` compares. The feature is
-/// for that alone.
-#[cfg(feature = "unchained")]
-pub fn without_chain(without: bool) {
-    UNCHAINED.store(without, std::sync::atomic::Ordering::Relaxed);
 }

@@ -23,7 +23,5 @@ pub use checks::{Check, load_check, save_check};
 pub use entry::{entry, row};
 pub use keys::{Place, keep_key, kept_key, known_keys};
 pub(super) use link::link_new;
-#[cfg(feature = "unchained")]
-pub use link::without_chain;
 pub use rows::{event_count, hash_of, last_sequence, rows_after};
 pub use walk::{End, Unsound, checkpoint, first_fault, proven, verified_head, walk};

@@ -41,49 +41,44 @@ pub async fn create(
     body: InvitationBody,
     key: Option<&Idempotency>,
 ) -> Result<Invited, Error> {
-    once(key, || create_once(system, caller, &body, key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: &InvitationBody,
-    key: Option<&Idempotency>,
-) -> Result<Invited, Error> {
-    let secret = secret::random();
-    let (hash, now) = (secret::fingerprint(&secret), system.now());
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::MembersManage).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let invitation = invitations::lock(&tx, caller.organization, id.into(), now).await?;
-        invitations::renew(&tx, invitation.id, &hash).await?;
+    let body = &body;
+    once(key, || async {
+        let secret = secret::random();
+        let (hash, now) = (secret::fingerprint(&secret), system.now());
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::MembersManage).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let invitation = invitations::lock(&tx, caller.organization, id.into(), now).await?;
+            invitations::renew(&tx, invitation.id, &hash).await?;
+            let roster = facts::roster(&tx, caller.organization).await?;
+            tx.commit().await?;
+            return Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) });
+        }
+        let id: InvitationId = system.new_id();
+        // Before who is invited already is looked up: a call with this key that is ahead is waited for.
+        remember(&tx, caller, key, id.0, now).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
+        let waiting = invitations::waiting(&tx, caller.organization, now).await?;
+        let invitation = drafted(id, system, caller, body, &roster, &waiting)?;
+        let person = duplicates::identify_address(&invitation.email);
+        if let Some(member) = duplicates::find(&tx, caller.organization, &roster, person).await?.first() {
+            let says = if member.active {
+                t!(accounts.invitee_has_other_address, name = member.name)
+            } else {
+                t!(accounts.invitee_is_deactivated, name = member.name)
+            };
+            return Err(Error::field("email", says));
+        }
+        grants::check(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
+        invitations::insert(&tx, &invitation, &hash).await?;
+        let about = About::Invitation { organization: caller.organization, id };
+        account_mails::enqueue(&tx, None, &invitation.email, &about, now).await?;
+        let subject = t!(subjects.invitation, email = invitation.email);
+        events::tell(&tx, system, caller, subject, Happening::MemberInvited).await?;
         tx.commit().await?;
-        return Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) });
-    }
-    let id: InvitationId = system.new_id();
-    // Before who is invited already is looked up: a call with this key that is ahead is waited for.
-    remember(&tx, caller, key, id.0, now).await?;
-    let roster = facts::roster(&tx, caller.organization).await?;
-    let waiting = invitations::waiting(&tx, caller.organization, now).await?;
-    let invitation = drafted(id, system, caller, body, &roster, &waiting)?;
-    let person = duplicates::identify_address(&invitation.email);
-    if let Some(member) = duplicates::find(&tx, caller.organization, &roster, person).await?.first() {
-        let says = if member.active {
-            t!(accounts.invitee_has_other_address, name = member.name)
-        } else {
-            t!(accounts.invitee_is_deactivated, name = member.name)
-        };
-        return Err(Error::field("email", says));
-    }
-    grants::check(&roster, caller, &invitation.roles.iter().copied().collect(), &BTreeSet::new())?;
-    invitations::insert(&tx, &invitation, &hash).await?;
-    let about = About::Invitation { organization: caller.organization, id };
-    account_mails::enqueue(&tx, None, &invitation.email, &about, now).await?;
-    let subject = t!(subjects.invitation, email = invitation.email);
-    events::tell(&tx, system, caller, subject, Happening::MemberInvited).await?;
-    tx.commit().await?;
-    Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) })
+        Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) })
+    })
+    .await
 }
 
 /// What the invited person is mailed, with a new link; `None` where the invitation waits no longer. Nobody else sees the link,

@@ -65,31 +65,24 @@ pub async fn bind(
     why: impl Into<ChangeReason>,
     key: Option<&Idempotency>,
 ) -> Result<(BindingId, Gated), Error> {
-    let why = why.into();
-    once(key, || bind_once(system, caller, body, &why, key)).await
-}
-
-async fn bind_once(
-    system: &System,
-    caller: &Caller,
-    body: &BindBody,
-    why: &ChangeReason,
-    key: Option<&Idempotency>,
-) -> Result<(BindingId, Gated), Error> {
-    let read = system.store.read().await?;
-    read.authorize(caller, Permission::PoliciesManage).await?;
-    if let Some(earlier) = recall(&read, caller, key).await? {
-        let facts = facts::load(&read, caller.organization).await?;
-        return bound_earlier(&read, caller, earlier, &facts, system.now()).await;
-    }
-    drop(read);
-    let id: BindingId = system.new_id();
-    let gated = change(system, caller, why.clone(), key.map(|key| (key, id.0)), |facts| {
-        let (policy, place) = check(body, facts)?;
-        Ok(Change::Bind { binding: id, policy: policy.id, version: policy.version, place, mode: body.mode }.into())
+    let why = &why.into();
+    once(key, || async {
+        let read = system.store.read().await?;
+        read.authorize(caller, Permission::PoliciesManage).await?;
+        if let Some(earlier) = recall(&read, caller, key).await? {
+            let facts = facts::load(&read, caller.organization).await?;
+            return bound_earlier(&read, caller, earlier, &facts, system.now()).await;
+        }
+        drop(read);
+        let id: BindingId = system.new_id();
+        let gated = change(system, caller, why.clone(), key.map(|key| (key, id.0)), |facts| {
+            let (policy, place) = check(body, facts)?;
+            Ok(Change::Bind { binding: id, policy: policy.id, version: policy.version, place, mode: body.mode }.into())
+        })
+        .await?;
+        Ok((id, gated.unwrap_or(Gated::Done { request: None })))
     })
-    .await?;
-    Ok((id, gated.unwrap_or(Gated::Done { request: None })))
+    .await
 }
 
 /// What an earlier call with the same key led to: a binding, or the request that waits for it.

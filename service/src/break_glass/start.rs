@@ -31,42 +31,36 @@ pub async fn start(
     key: Option<&Idempotency>,
 ) -> Result<Started, Error> {
     in_person(caller)?;
-    once(key, || start_once(system, caller, body, key)).await
-}
-
-async fn start_once(
-    system: &System,
-    caller: &Caller,
-    body: &StartBody,
-    key: Option<&Idempotency>,
-) -> Result<Started, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::BreakGlassInitiate).await?;
-    let facts = facts::load_for_change(&tx, caller.organization).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let request = requests::read(&tx, caller.organization, RequestId(id), system.now()).await?;
-        return started(&tx, system, caller, &request, &facts).await;
-    }
-    let (new_session, named, reason) = check(&tx, system, caller, body, &facts).await?;
-    check_limits(&tx, system, caller, &facts).await?;
-    facts.settings.break_glass.check_step_up(caller.confirmed, system.now())?;
-    let json =
-        serde_json::to_value(SessionPayload::of(&new_session, named, &facts.directory)).map_err(Error::internal)?;
-    let new = NewRequest {
-        action: Action::BreakGlassInitiate,
-        target: Target::ORGANIZATION,
-        touches: BTreeSet::new(),
-        reason,
-        payload: Some(Payload::Json { json: json.into(), before: None }),
-        bound: BoundInputs::default(),
-        resubmission_of: None,
-        triggered_by: None,
-    };
-    let RequestAndFacts { request, facts, .. } = open_in(&tx, system, caller, new, facts).await?;
-    remember(&tx, caller, key, request.id.0, system.now()).await?;
-    let answer = started(&tx, system, caller, &request, &facts).await?;
-    tx.commit().await?;
-    Ok(answer)
+    once(key, || async {
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::BreakGlassInitiate).await?;
+        let facts = facts::load_for_change(&tx, caller.organization).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let request = requests::read(&tx, caller.organization, RequestId(id), system.now()).await?;
+            return started(&tx, system, caller, &request, &facts).await;
+        }
+        let (new_session, named, reason) = check(&tx, system, caller, body, &facts).await?;
+        check_limits(&tx, system, caller, &facts).await?;
+        facts.settings.break_glass.check_step_up(caller.confirmed, system.now())?;
+        let json =
+            serde_json::to_value(SessionPayload::of(&new_session, named, &facts.directory)).map_err(Error::internal)?;
+        let new = NewRequest {
+            action: Action::BreakGlassInitiate,
+            target: Target::ORGANIZATION,
+            touches: BTreeSet::new(),
+            reason,
+            payload: Some(Payload::Json { json: json.into(), before: None }),
+            bound: BoundInputs::default(),
+            resubmission_of: None,
+            triggered_by: None,
+        };
+        let RequestAndFacts { request, facts, .. } = open_in(&tx, system, caller, new, facts).await?;
+        remember(&tx, caller, key, request.id.0, system.now()).await?;
+        let answer = started(&tx, system, caller, &request, &facts).await?;
+        tx.commit().await?;
+        Ok(answer)
+    })
+    .await
 }
 
 /// What came of the request for a session.

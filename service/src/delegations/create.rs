@@ -25,31 +25,26 @@ pub async fn create(
     key: Option<&Idempotency>,
 ) -> Result<DelegationView, Error> {
     caller.in_person(t!(errors.set_up_delegations))?;
-    once(key, || create_once(system, caller, &body, key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: &DelegationBody,
-    key: Option<&Idempotency>,
-) -> Result<DelegationView, Error> {
-    let tx = system.store.write_as(caller).await?;
-    let facts = facts::load_for_change(&tx, caller.organization).await?;
-    let (roster, zone, now) = (&facts.roster, facts.settings.timezone, system.now());
-    let others = delegations::unended(&tx, caller.organization).await?;
-    let others: Vec<Delegation> = others.into_iter().map(|other| other.delegation).collect();
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let made = others.iter().find(|other| other.id.0 == id).ok_or(Error::NotFound(t!(errors.delegation)))?;
-        return Ok(DelegationView::of(made, roster));
-    }
-    let delegation = read(body, system.new_id(), caller.member, roster)?;
-    delegation.check(&others, roster, zone, now)?;
-    save(&tx, system, caller, &delegation, roster, delegation.holds(zone, now), now).await?;
-    remember(&tx, caller, key, delegation.id.0, now).await?;
-    let roster = facts::roster(&tx, caller.organization).await?;
-    tx.commit().await?;
-    Ok(DelegationView::of(&delegation, &roster))
+    let body = &body;
+    once(key, || async {
+        let tx = system.store.write_as(caller).await?;
+        let facts = facts::load_for_change(&tx, caller.organization).await?;
+        let (roster, zone, now) = (&facts.roster, facts.settings.timezone, system.now());
+        let others = delegations::unended(&tx, caller.organization).await?;
+        let others: Vec<Delegation> = others.into_iter().map(|other| other.delegation).collect();
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let made = others.iter().find(|other| other.id.0 == id).ok_or(Error::NotFound(t!(errors.delegation)))?;
+            return Ok(DelegationView::of(made, roster));
+        }
+        let delegation = read(body, system.new_id(), caller.member, roster)?;
+        delegation.check(&others, roster, zone, now)?;
+        save(&tx, system, caller, &delegation, roster, delegation.holds(zone, now), now).await?;
+        remember(&tx, caller, key, delegation.id.0, now).await?;
+        let roster = facts::roster(&tx, caller.organization).await?;
+        tx.commit().await?;
+        Ok(DelegationView::of(&delegation, &roster))
+    })
+    .await
 }
 
 /// What the body says.

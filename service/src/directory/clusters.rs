@@ -45,37 +45,32 @@ pub async fn create(
     body: ClusterBody,
     key: Option<&Idempotency>,
 ) -> Result<ClusterView, Error> {
-    once(key, || create_once(system, caller, body.clone(), key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: ClusterBody,
-    key: Option<&Idempotency>,
-) -> Result<ClusterView, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
-        return Ok(views::cluster(cluster, &directory));
-    }
-    let Checked { cluster, aliases, labels } = checked(system.new_id(), &body, &directory)?;
-    let place = Place::Cluster(cluster.id);
-    let created = directory.clone().with_cluster(cluster.clone()).with_labels(place, labels);
-    let created = created.with_aliases(place, aliases);
-    former::keeps_policies(&tx, caller, place, &directory, &created).await?;
-    resources::insert_cluster(&tx, caller.organization, &cluster).await?;
-    resources::set_aliases(&tx, place, created.aliases(place)).await?;
-    resources::set_labels(&tx, place, created.labels(place)).await?;
-    events::tell(&tx, system, caller, About::cluster(&cluster), Happening::ClusterCreated).await?;
-    if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
-        events::tell(&tx, system, caller, About::cluster(&cluster), Happening::ClusterLabelled { change }).await?;
-    }
-    remember(&tx, caller, key, cluster.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(views::cluster(&cluster, &created))
+    once(key, || async {
+        let body = body.clone();
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::ResourcesManage).await?;
+        let directory = facts::directory(&tx, caller.organization).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let cluster = directory.cluster(ClusterId(id)).ok_or(Error::NotFound(t!(errors.cluster)))?;
+            return Ok(views::cluster(cluster, &directory));
+        }
+        let Checked { cluster, aliases, labels } = checked(system.new_id(), &body, &directory)?;
+        let place = Place::Cluster(cluster.id);
+        let created = directory.clone().with_cluster(cluster.clone()).with_labels(place, labels);
+        let created = created.with_aliases(place, aliases);
+        former::keeps_policies(&tx, caller, place, &directory, &created).await?;
+        resources::insert_cluster(&tx, caller.organization, &cluster).await?;
+        resources::set_aliases(&tx, place, created.aliases(place)).await?;
+        resources::set_labels(&tx, place, created.labels(place)).await?;
+        events::tell(&tx, system, caller, About::cluster(&cluster), Happening::ClusterCreated).await?;
+        if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
+            events::tell(&tx, system, caller, About::cluster(&cluster), Happening::ClusterLabelled { change }).await?;
+        }
+        remember(&tx, caller, key, cluster.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(views::cluster(&cluster, &created))
+    })
+    .await
 }
 
 /// Changes slug, name, other names, labels and the name of an environment; a body without that name takes it off.

@@ -49,38 +49,34 @@ pub async fn create(
     body: EnvironmentBody,
     key: Option<&Idempotency>,
 ) -> Result<EnvironmentView, Error> {
-    once(key, || create_once(system, caller, body.clone(), key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: EnvironmentBody,
-    key: Option<&Idempotency>,
-) -> Result<EnvironmentView, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let environment = directory.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
-        return Ok(views::environment(environment, &directory));
-    }
-    let Checked { environment, aliases, labels } = checked(system.new_id(), None, &body, &directory)?;
-    let place = Place::Environment(environment.id);
-    let created = directory.clone().with_environment(environment.clone()).with_labels(place, labels);
-    let created = created.with_aliases(place, aliases);
-    former::keeps_policies(&tx, caller, place, &directory, &created).await?;
-    resources::insert_environment(&tx, caller.organization, &environment).await?;
-    resources::set_aliases(&tx, place, created.aliases(place)).await?;
-    resources::set_labels(&tx, place, created.labels(place)).await?;
-    let about = About::environment(&environment, &created);
-    events::tell(&tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
-    if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
-        events::tell(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
-    }
-    remember(&tx, caller, key, environment.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(views::environment(&environment, &created))
+    once(key, || async {
+        let body = body.clone();
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::ResourcesManage).await?;
+        let directory = facts::directory(&tx, caller.organization).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let environment =
+                directory.environment(EnvironmentId(id)).ok_or(Error::NotFound(t!(errors.environment)))?;
+            return Ok(views::environment(environment, &directory));
+        }
+        let Checked { environment, aliases, labels } = checked(system.new_id(), None, &body, &directory)?;
+        let place = Place::Environment(environment.id);
+        let created = directory.clone().with_environment(environment.clone()).with_labels(place, labels);
+        let created = created.with_aliases(place, aliases);
+        former::keeps_policies(&tx, caller, place, &directory, &created).await?;
+        resources::insert_environment(&tx, caller.organization, &environment).await?;
+        resources::set_aliases(&tx, place, created.aliases(place)).await?;
+        resources::set_labels(&tx, place, created.labels(place)).await?;
+        let about = About::environment(&environment, &created);
+        events::tell(&tx, system, caller, about.clone(), Happening::EnvironmentCreated).await?;
+        if let Some(change) = labels::changes(&Labels::new(), created.labels(place)) {
+            events::tell(&tx, system, caller, about, Happening::EnvironmentLabelled { change }).await?;
+        }
+        remember(&tx, caller, key, environment.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(views::environment(&environment, &created))
+    })
+    .await
 }
 
 /// Changes name, other names, labels and hosting cluster; a body without a cluster takes it off its cluster.

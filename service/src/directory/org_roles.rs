@@ -46,34 +46,35 @@ pub async fn create(
     body: OrgRoleBody,
     key: Option<&Idempotency>,
 ) -> Result<OrgRoleView, Error> {
-    once(key, || create_once(system, caller, body.clone(), key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: OrgRoleBody,
-    key: Option<&Idempotency>,
-) -> Result<OrgRoleView, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::OrganizationManage).await?;
-    let roster = facts::roster(&tx, caller.organization).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let role = roster.role(OrgRoleId(id)).ok_or(Error::NotFound(t!(errors.org_role)))?;
-        return Ok(views::role(role, &roster));
-    }
-    let role = checked(system.new_id(), false, body, &roster)?;
-    held(&role.permissions, &roster, caller)?;
-    teams::insert_role(&tx, caller.organization, &role).await?;
-    let change = match keys(&role.permissions) {
-        keys if keys.is_empty() => t!(directory.created_empty_role).to_owned(),
-        keys => t!(directory.created_role, permissions = keys),
-    };
-    events::tell(&tx, system, caller, t!(subjects.org_role, name = role.name), Happening::OrgRoleCreated { change })
+    once(key, || async {
+        let body = body.clone();
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::OrganizationManage).await?;
+        let roster = facts::roster(&tx, caller.organization).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let role = roster.role(OrgRoleId(id)).ok_or(Error::NotFound(t!(errors.org_role)))?;
+            return Ok(views::role(role, &roster));
+        }
+        let role = checked(system.new_id(), false, body, &roster)?;
+        held(&role.permissions, &roster, caller)?;
+        teams::insert_role(&tx, caller.organization, &role).await?;
+        let change = match keys(&role.permissions) {
+            keys if keys.is_empty() => t!(directory.created_empty_role).to_owned(),
+            keys => t!(directory.created_role, permissions = keys),
+        };
+        events::tell(
+            &tx,
+            system,
+            caller,
+            t!(subjects.org_role, name = role.name),
+            Happening::OrgRoleCreated { change },
+        )
         .await?;
-    remember(&tx, caller, key, role.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(views::role(&role, &roster))
+        remember(&tx, caller, key, role.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(views::role(&role, &roster))
+    })
+    .await
 }
 
 /// Changes name and permissions.

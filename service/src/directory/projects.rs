@@ -42,32 +42,27 @@ pub async fn create(
     body: ProjectBody,
     key: Option<&Idempotency>,
 ) -> Result<ProjectView, Error> {
-    once(key, || create_once(system, caller, body.clone(), key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: ProjectBody,
-    key: Option<&Idempotency>,
-) -> Result<ProjectView, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::ResourcesManage).await?;
-    let directory = facts::directory(&tx, caller.organization).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let project = directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
-        return Ok(views::project(project, &directory));
-    }
-    let (project, aliases) = checked(system.new_id(), &body, &directory)?;
-    let place = Place::Project(project.id);
-    let created = directory.clone().with_project(project.clone()).with_aliases(place, aliases);
-    former::keeps_policies(&tx, caller, place, &directory, &created).await?;
-    resources::insert_project(&tx, caller.organization, &project).await?;
-    resources::set_aliases(&tx, place, created.aliases(place)).await?;
-    events::tell(&tx, system, caller, About::project(&project), Happening::ProjectCreated).await?;
-    remember(&tx, caller, key, project.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(views::project(&project, &created))
+    once(key, || async {
+        let body = body.clone();
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::ResourcesManage).await?;
+        let directory = facts::directory(&tx, caller.organization).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let project = directory.project(ProjectId(id)).ok_or(Error::NotFound(t!(errors.project)))?;
+            return Ok(views::project(project, &directory));
+        }
+        let (project, aliases) = checked(system.new_id(), &body, &directory)?;
+        let place = Place::Project(project.id);
+        let created = directory.clone().with_project(project.clone()).with_aliases(place, aliases);
+        former::keeps_policies(&tx, caller, place, &directory, &created).await?;
+        resources::insert_project(&tx, caller.organization, &project).await?;
+        resources::set_aliases(&tx, place, created.aliases(place)).await?;
+        events::tell(&tx, system, caller, About::project(&project), Happening::ProjectCreated).await?;
+        remember(&tx, caller, key, project.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(views::project(&project, &created))
+    })
+    .await
 }
 
 /// Changes slug, name and other names. Pipelines that use an old one no longer find the project.

@@ -83,26 +83,21 @@ pub async fn create(
     body: TeamBody,
     key: Option<&Idempotency>,
 ) -> Result<TeamView, Error> {
-    once(key, || create_once(system, caller, body.clone(), key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: TeamBody,
-    key: Option<&Idempotency>,
-) -> Result<TeamView, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::MembersManage).await?;
-    let roster = facts::roster(&tx, caller.organization).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let team = roster.team(TeamId(id)).ok_or(Error::NotFound(t!(errors.team)))?;
-        return Ok(view(team, &roster));
-    }
-    let (team, wanted) = add(&tx, system, caller, body, &roster).await?;
-    remember(&tx, caller, key, team.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(views::team(team.id, &team.name, wanted, &roster))
+    once(key, || async {
+        let body = body.clone();
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::MembersManage).await?;
+        let roster = facts::roster(&tx, caller.organization).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let team = roster.team(TeamId(id)).ok_or(Error::NotFound(t!(errors.team)))?;
+            return Ok(view(team, &roster));
+        }
+        let (team, wanted) = add(&tx, system, caller, body, &roster).await?;
+        remember(&tx, caller, key, team.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(views::team(team.id, &team.name, wanted, &roster))
+    })
+    .await
 }
 
 /// Creates the teams of these names that don't exist yet, in a transaction that has locked the organization. The caller is

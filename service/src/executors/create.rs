@@ -23,29 +23,24 @@ pub async fn create(
     body: ExecutorBody,
     key: Option<&Idempotency>,
 ) -> Result<ExecutorCreated, Error> {
-    once(key, || create_once(system, caller, &body, key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: &ExecutorBody,
-    key: Option<&Idempotency>,
-) -> Result<ExecutorCreated, Error> {
-    let (tx, directory) = writing(system, caller).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let says = t!(webhooks.executor_already_created, id);
-        return Err(Error::Conflict(says));
-    }
-    let executor = checked(&tx, system, caller, body, &directory).await?;
-    store::insert(&tx, &executor).await?;
-    let actions = executor.actions.iter().map(|action| action.key().to_owned()).collect();
-    let happening = Happening::ExecutorCreated { host: executor.host(), actions };
-    events::tell(&tx, system, caller, About::executor(executor.place, &directory), happening).await?;
-    remember(&tx, caller, key, executor.id.0, system.now()).await?;
-    tx.commit().await?;
-    let secret = executor.secrets.current.reveal().to_string();
-    Ok(ExecutorCreated { executor: view(system, executor, &directory), secret })
+    let body = &body;
+    once(key, || async {
+        let (tx, directory) = writing(system, caller).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let says = t!(webhooks.executor_already_created, id);
+            return Err(Error::Conflict(says));
+        }
+        let executor = checked(&tx, system, caller, body, &directory).await?;
+        store::insert(&tx, &executor).await?;
+        let actions = executor.actions.iter().map(|action| action.key().to_owned()).collect();
+        let happening = Happening::ExecutorCreated { host: executor.host(), actions };
+        events::tell(&tx, system, caller, About::executor(executor.place, &directory), happening).await?;
+        remember(&tx, caller, key, executor.id.0, system.now()).await?;
+        tx.commit().await?;
+        let secret = executor.secrets.current.reveal().to_string();
+        Ok(ExecutorCreated { executor: view(system, executor, &directory), secret })
+    })
+    .await
 }
 
 /// The executor that is meant: its place has none yet.

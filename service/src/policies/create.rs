@@ -21,29 +21,23 @@ pub async fn create(
     body: &PolicyBody,
     key: Option<&Idempotency>,
 ) -> Result<PolicyView, Error> {
-    once(key, || create_once(system, caller, body, key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: &PolicyBody,
-    key: Option<&Idempotency>,
-) -> Result<PolicyView, Error> {
-    let read = system.store.read().await?;
-    read.authorize(caller, Permission::PoliciesManage).await?;
-    let earlier = recall(&read, caller, key).await?;
-    drop(read);
-    if let Some(id) = earlier {
-        return view_of(system, caller, TemplateId(id)).await;
-    }
-    let id: TemplateId = system.new_id();
-    change(system, caller, ChangeReason::default(), key.map(|key| (key, id.0)), |facts| {
-        Ok(Change::Create { policy: id, template: body.check_for_save(&facts.roster, facts.directory.actions())? }
-            .into())
+    once(key, || async {
+        let read = system.store.read().await?;
+        read.authorize(caller, Permission::PoliciesManage).await?;
+        let earlier = recall(&read, caller, key).await?;
+        drop(read);
+        if let Some(id) = earlier {
+            return view_of(system, caller, TemplateId(id)).await;
+        }
+        let id: TemplateId = system.new_id();
+        change(system, caller, ChangeReason::default(), key.map(|key| (key, id.0)), |facts| {
+            Ok(Change::Create { policy: id, template: body.check_for_save(&facts.roster, facts.directory.actions())? }
+                .into())
+        })
+        .await?;
+        view_of(system, caller, id).await
     })
-    .await?;
-    view_of(system, caller, id).await
+    .await
 }
 
 /// A policy as it is now.

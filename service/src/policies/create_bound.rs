@@ -35,38 +35,31 @@ pub async fn create_bound(
     why: impl Into<ChangeReason>,
     key: Option<&Idempotency>,
 ) -> Result<(PolicyView, Option<Gated>), Error> {
-    let why = why.into();
-    once(key, || create_once(system, caller, new, &why, key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    new: &NewPolicy,
-    why: &ChangeReason,
-    key: Option<&Idempotency>,
-) -> Result<(PolicyView, Option<Gated>), Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::PoliciesManage).await?;
-    if recall(&tx, caller, key).await?.is_some() {
-        return Err(Error::Conflict(t!(policies.already_created).to_owned()));
-    }
-    teams::create_missing(&tx, system, caller, &new.new_teams).await?;
-    let id: TemplateId = system.new_id();
-    let unbound = facts::load(&tx, caller.organization).await?;
-    let template = new.body.check_for_save(&unbound.roster, unbound.directory.actions())?;
-    let create = Change::Create { policy: id, template };
-    change_in(&tx, system, caller, why, create.into(), unbound).await?;
-    let gated = match &new.place {
-        Some(place) => {
-            let created = facts::load(&tx, caller.organization).await?;
-            let place = bindings::place(place, &created.directory)?;
-            let bind = Change::Bind { binding: system.new_id(), policy: id, version: 1, place, mode: new.mode };
-            change_in(&tx, system, caller, why, bind.into(), created).await?
+    let why = &why.into();
+    once(key, || async {
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::PoliciesManage).await?;
+        if recall(&tx, caller, key).await?.is_some() {
+            return Err(Error::Conflict(t!(policies.already_created).to_owned()));
         }
-        None => None,
-    };
-    remember(&tx, caller, key, id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok((view_of(system, caller, id).await?, gated))
+        teams::create_missing(&tx, system, caller, &new.new_teams).await?;
+        let id: TemplateId = system.new_id();
+        let unbound = facts::load(&tx, caller.organization).await?;
+        let template = new.body.check_for_save(&unbound.roster, unbound.directory.actions())?;
+        let create = Change::Create { policy: id, template };
+        change_in(&tx, system, caller, why, create.into(), unbound).await?;
+        let gated = match &new.place {
+            Some(place) => {
+                let created = facts::load(&tx, caller.organization).await?;
+                let place = bindings::place(place, &created.directory)?;
+                let bind = Change::Bind { binding: system.new_id(), policy: id, version: 1, place, mode: new.mode };
+                change_in(&tx, system, caller, why, bind.into(), created).await?
+            }
+            None => None,
+        };
+        remember(&tx, caller, key, id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok((view_of(system, caller, id).await?, gated))
+    })
+    .await
 }

@@ -86,39 +86,32 @@ pub async fn apply(
     options: &ApplyOptions,
     key: Option<&Idempotency>,
 ) -> Result<Gated, Error> {
-    once(key, || apply_once(system, caller, file, options, key)).await
-}
-
-async fn apply_once(
-    system: &System,
-    caller: &Caller,
-    file: &PolicyFile,
-    options: &ApplyOptions,
-    key: Option<&Idempotency>,
-) -> Result<Gated, Error> {
-    let read = system.store.read().await?;
-    read.authorize(caller, Permission::PoliciesManage).await?;
-    if let Some(earlier) = recall(&read, caller, key).await? {
-        return match requests::read(&read, caller.organization, RequestId(earlier), system.now()).await {
-            Ok(request) => Ok(Gated::of(&request)),
-            // It took effect at once, without a request.
-            Err(Error::Refused(Refusal::RequestNotFound)) => Ok(Gated::Done { request: None }),
-            Err(other) => Err(other),
-        };
-    }
-    drop(read);
-    let faults = schema_faults(system, file).await?;
-    let made: Uuid = system.new_id();
-    let why = ChangeReason::new(&options.reason, options.confirmed);
-    let gated = change(system, caller, why, key.map(|key| (key, made)), |facts| {
-        expected(options.base, facts)?;
-        let set = schema::with_faults(file.changes(facts, || system.new_id()), faults)?;
-        if !options.prune {
-            archives_nothing(&set, facts)?;
+    once(key, || async {
+        let read = system.store.read().await?;
+        read.authorize(caller, Permission::PoliciesManage).await?;
+        if let Some(earlier) = recall(&read, caller, key).await? {
+            return match requests::read(&read, caller.organization, RequestId(earlier), system.now()).await {
+                Ok(request) => Ok(Gated::of(&request)),
+                // It took effect at once, without a request.
+                Err(Error::Refused(Refusal::RequestNotFound)) => Ok(Gated::Done { request: None }),
+                Err(other) => Err(other),
+            };
         }
-        Ok(set)
-    });
-    Ok(gated.await?.unwrap_or(Gated::Done { request: None }))
+        drop(read);
+        let faults = schema_faults(system, file).await?;
+        let made: Uuid = system.new_id();
+        let why = ChangeReason::new(&options.reason, options.confirmed);
+        let gated = change(system, caller, why, key.map(|key| (key, made)), |facts| {
+            expected(options.base, facts)?;
+            let set = schema::with_faults(file.changes(facts, || system.new_id()), faults)?;
+            if !options.prune {
+                archives_nothing(&set, facts)?;
+            }
+            Ok(set)
+        });
+        Ok(gated.await?.unwrap_or(Gated::Done { request: None }))
+    })
+    .await
 }
 
 fn expected(base: Option<Digest>, facts: &Facts) -> Result<(), Error> {

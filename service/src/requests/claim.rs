@@ -27,48 +27,42 @@ pub async fn claim(
 ) -> Result<ClaimView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;
     let presented = Presented::of(system, caller, id, body.payload_digest).await?;
-    once(key, || claim_once(system, caller, id, &presented, body.allow_older, key)).await
-}
-
-async fn claim_once(
-    system: &System,
-    caller: &Caller,
-    id: RequestId,
-    presented: &Presented,
-    allow_older: bool,
-    key: Option<&Idempotency>,
-) -> Result<ClaimView, Error> {
-    let tx = system.store.write_as(caller).await?;
-    let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
-    if let Some(claimed) = recall(&tx, caller, key).await? {
-        return Ok(ClaimView { claim_id: ClaimId(claimed) });
-    }
-    if let Some(execution) = executions::attached(&tx, id, &loaded.attached).await? {
-        loaded.request.acts_for(caller.member, &facts)?;
-        return Err(Refusal::ExecutorInCharge(execution.of).into());
-    }
-    let loaded = if allow_older {
-        let allowed = loaded.request.clone().allow_older(&facts, caller.actor(), system.now())?;
-        match allowed {
-            Some(outcome) => requests::record(&tx, &loaded, &outcome, &facts).await?,
-            None => loaded,
+    let presented = &presented;
+    let allow_older = body.allow_older;
+    once(key, || async {
+        let tx = system.store.write_as(caller).await?;
+        let (loaded, facts) = requests::load_with_facts(&tx, caller.organization, id, system.now()).await?;
+        if let Some(claimed) = recall(&tx, caller, key).await? {
+            return Ok(ClaimView { claim_id: ClaimId(claimed) });
         }
-    } else {
-        loaded
-    };
-    let claim_id: ClaimId = system.new_id();
-    let by_us = loaded.request.action.executor() == Executor::Countersign;
-    let answer = if by_us && presented.digest == loaded.request.digest {
-        execute::run(&tx, system, loaded, facts, caller.actor(), claim_id).await?.1
-    } else {
-        let request = loaded.request.clone();
-        let decision = request.claim(&facts, caller.actor(), claim_id, presented.digest, system.now())?;
-        requests::record(&tx, &loaded, &decision.outcome, &facts).await?;
-        decision.answer.map(|_| ()).map_err(|refusal| presented.advise(refusal).into())
-    };
-    if answer.is_ok() {
-        remember(&tx, caller, key, claim_id.0, system.now()).await?;
-    }
-    tx.commit().await?;
-    answer.map(|()| ClaimView { claim_id })
+        if let Some(execution) = executions::attached(&tx, id, &loaded.attached).await? {
+            loaded.request.acts_for(caller.member, &facts)?;
+            return Err(Refusal::ExecutorInCharge(execution.of).into());
+        }
+        let loaded = if allow_older {
+            let allowed = loaded.request.clone().allow_older(&facts, caller.actor(), system.now())?;
+            match allowed {
+                Some(outcome) => requests::record(&tx, &loaded, &outcome, &facts).await?,
+                None => loaded,
+            }
+        } else {
+            loaded
+        };
+        let claim_id: ClaimId = system.new_id();
+        let by_us = loaded.request.action.executor() == Executor::Countersign;
+        let answer = if by_us && presented.digest == loaded.request.digest {
+            execute::run(&tx, system, loaded, facts, caller.actor(), claim_id).await?.1
+        } else {
+            let request = loaded.request.clone();
+            let decision = request.claim(&facts, caller.actor(), claim_id, presented.digest, system.now())?;
+            requests::record(&tx, &loaded, &decision.outcome, &facts).await?;
+            decision.answer.map(|_| ()).map_err(|refusal| presented.advise(refusal).into())
+        };
+        if answer.is_ok() {
+            remember(&tx, caller, key, claim_id.0, system.now()).await?;
+        }
+        tx.commit().await?;
+        answer.map(|()| ClaimView { claim_id })
+    })
+    .await
 }

@@ -18,26 +18,21 @@ pub async fn create(
     body: ServiceAccountBody,
     key: Option<&Idempotency>,
 ) -> Result<ServiceAccountView, Error> {
-    once(key, || create_once(system, caller, &body, key)).await
-}
-
-async fn create_once(
-    system: &System,
-    caller: &Caller,
-    body: &ServiceAccountBody,
-    key: Option<&Idempotency>,
-) -> Result<ServiceAccountView, Error> {
-    let (tx, roster) = writing(system, caller).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let account = store::find(&tx, caller.organization, MemberId(id)).await?;
-        return Ok(view(account, &tokens::list(&tx, caller.organization).await?, &roster, system));
-    }
-    let account = checked(blank(system), body, &roster)?;
-    may_give(caller, &account.scopes, &roster)?;
-    store::insert(&tx, caller.organization, &account).await?;
-    let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
-    events::tell(&tx, system, caller, subject(&account.name), Happening::ServiceAccountCreated { scopes }).await?;
-    remember(&tx, caller, key, account.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(view(account, &[], &roster, system))
+    let body = &body;
+    once(key, || async {
+        let (tx, roster) = writing(system, caller).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let account = store::find(&tx, caller.organization, MemberId(id)).await?;
+            return Ok(view(account, &tokens::list(&tx, caller.organization).await?, &roster, system));
+        }
+        let account = checked(blank(system), body, &roster)?;
+        may_give(caller, &account.scopes, &roster)?;
+        store::insert(&tx, caller.organization, &account).await?;
+        let scopes = account.scopes.iter().map(|scope| scope.key().to_owned()).collect();
+        events::tell(&tx, system, caller, subject(&account.name), Happening::ServiceAccountCreated { scopes }).await?;
+        remember(&tx, caller, key, account.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(view(account, &[], &roster, system))
+    })
+    .await
 }

@@ -30,34 +30,28 @@ pub async fn issue(
     body: AccountTokenBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
-    once(key, || issue_once(system, caller, id, &body, key)).await
-}
-
-async fn issue_once(
-    system: &System,
-    caller: &Caller,
-    id: MemberId,
-    body: &AccountTokenBody,
-    key: Option<&Idempotency>,
-) -> Result<TokenIssued, Error> {
-    let (tx, roster) = writing(system, caller).await?;
-    let account = store::find(&tx, caller.organization, id).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let says = t!(tokens.account_token_already_created, id);
-        return Err(Error::Conflict(says));
-    }
-    let mut errors = FieldErrors::default();
-    let name = input::name(&mut errors, "name", &body.name);
-    check_life(&mut errors, body.expires_in_days);
-    errors.or(())?;
-    let expires_at = body.expires_in_days.map(|days| system.now() + TimeDelta::days(days));
-    may_issue(&tx, caller, &account, expires_at, &roster).await?;
-    let secret = new_secret();
-    let token = token(system, caller.organization, id, name, &secret, account.scopes, expires_at);
-    keep(&tx, system, caller.actor(), &token).await?;
-    remember(&tx, caller, key, token.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(TokenIssued { token: token.view(&roster, system.now()), secret })
+    let body = &body;
+    once(key, || async {
+        let (tx, roster) = writing(system, caller).await?;
+        let account = store::find(&tx, caller.organization, id).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let says = t!(tokens.account_token_already_created, id);
+            return Err(Error::Conflict(says));
+        }
+        let mut errors = FieldErrors::default();
+        let name = input::name(&mut errors, "name", &body.name);
+        check_life(&mut errors, body.expires_in_days);
+        errors.or(())?;
+        let expires_at = body.expires_in_days.map(|days| system.now() + TimeDelta::days(days));
+        may_issue(&tx, caller, &account, expires_at, &roster).await?;
+        let secret = new_secret();
+        let token = token(system, caller.organization, id, name, &secret, account.scopes, expires_at);
+        keep(&tx, system, caller.actor(), &token).await?;
+        remember(&tx, caller, key, token.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(TokenIssued { token: token.view(&roster, system.now()), secret })
+    })
+    .await
 }
 
 /// Lets a service account trust the jobs of a pipeline: each gets a secret of the token for its ID token
@@ -72,7 +66,31 @@ pub async fn trust_pipeline(
     body: NewPipelineBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenView, Error> {
-    once(key, || trust_once(system, caller, id, &body, key)).await
+    let body = &body;
+    once(key, || async {
+        let (tx, roster) = writing(system, caller).await?;
+        let account = store::find(&tx, caller.organization, id).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let token = kept::lock(&tx, caller.organization, TokenId(id)).await?;
+            return Ok(token.view(&roster, system.now()));
+        }
+        let pipeline = body.check()?;
+        // Its keys are fetched from there.
+        Endpoint::check("issuer", &pipeline.issuer, system.egress())?;
+        may_issue(&tx, caller, &account, None, &roster).await?;
+        let says = pipeline.says();
+        // No one knows this secret, so it opens nothing.
+        let plain = token(system, caller.organization, id, says.clone(), &new_secret(), account.scopes, None);
+        let token = Token { prefix: String::new(), pipeline: Some(pipeline), ..plain };
+        kept::insert(&tx, &token).await?;
+        let happening =
+            Happening::ServiceAccountChanged { change: t!(tokens.trusted_jobs, name = account.name, pipeline = says) };
+        events::tell(&tx, system, caller, subject(&account.name), happening).await?;
+        remember(&tx, caller, key, token.id.0, system.now()).await?;
+        tx.commit().await?;
+        Ok(token.view(&roster, system.now()))
+    })
+    .await
 }
 
 /// As [`trust_pipeline`], for the jobs of all events.
@@ -84,36 +102,6 @@ pub async fn trust(
     key: Option<&Idempotency>,
 ) -> Result<TokenView, Error> {
     trust_pipeline(system, caller, id, body.into(), key).await
-}
-
-async fn trust_once(
-    system: &System,
-    caller: &Caller,
-    id: MemberId,
-    body: &NewPipelineBody,
-    key: Option<&Idempotency>,
-) -> Result<TokenView, Error> {
-    let (tx, roster) = writing(system, caller).await?;
-    let account = store::find(&tx, caller.organization, id).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let token = kept::lock(&tx, caller.organization, TokenId(id)).await?;
-        return Ok(token.view(&roster, system.now()));
-    }
-    let pipeline = body.check()?;
-    // Its keys are fetched from there.
-    Endpoint::check("issuer", &pipeline.issuer, system.egress())?;
-    may_issue(&tx, caller, &account, None, &roster).await?;
-    let says = pipeline.says();
-    // No one knows this secret, so it opens nothing.
-    let plain = token(system, caller.organization, id, says.clone(), &new_secret(), account.scopes, None);
-    let token = Token { prefix: String::new(), pipeline: Some(pipeline), ..plain };
-    kept::insert(&tx, &token).await?;
-    let happening =
-        Happening::ServiceAccountChanged { change: t!(tokens.trusted_jobs, name = account.name, pipeline = says) };
-    events::tell(&tx, system, caller, subject(&account.name), happening).await?;
-    remember(&tx, caller, key, token.id.0, system.now()).await?;
-    tx.commit().await?;
-    Ok(token.view(&roster, system.now()))
 }
 
 /// Whether the caller may have the power of the service account.

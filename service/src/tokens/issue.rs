@@ -21,41 +21,36 @@ pub async fn issue(
     body: TokenBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
-    once(key, || issue_once(system, caller, &body, key)).await
-}
-
-async fn issue_once(
-    system: &System,
-    caller: &Caller,
-    body: &TokenBody,
-    key: Option<&Idempotency>,
-) -> Result<TokenIssued, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::TokensManage).await?;
-    if let Some(id) = recall(&tx, caller, key).await? {
-        let says = t!(tokens.already_created, id);
-        return Err(Error::Conflict(says));
-    }
-    let mut errors = FieldErrors::default();
-    let name = input::name(&mut errors, "name", &body.name);
-    let parse = |text: &str| text.parse().ok();
-    let scopes: BTreeSet<TokenScope> =
-        input::find_all(&mut errors, "scopes", &body.scopes, parse, t!(tokens.not_a_scope));
-    if body.scopes.is_empty() {
-        errors.add("scopes", t!(tokens.needs_scope));
-    }
-    check_life(&mut errors, body.expires_in_days);
-    errors.or(())?;
-    let expires_at = body.expires_in_days.map(|days| system.now() + TimeDelta::days(days));
-    let scopes: Vec<_> = scopes.into_iter().collect();
-    no_more_than_caller(&tx, caller, &scopes, expires_at).await?;
-    let secret = secret::new();
-    let token = token(system, caller.organization, caller.member, name, &secret, scopes, expires_at);
-    keep(&tx, system, caller.actor(), &token).await?;
-    remember(&tx, caller, key, token.id.0, system.now()).await?;
-    let roster = facts::roster(&tx, caller.organization).await?;
-    tx.commit().await?;
-    Ok(TokenIssued { token: token.view(&roster, system.now()), secret })
+    let body = &body;
+    once(key, || async {
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::TokensManage).await?;
+        if let Some(id) = recall(&tx, caller, key).await? {
+            let says = t!(tokens.already_created, id);
+            return Err(Error::Conflict(says));
+        }
+        let mut errors = FieldErrors::default();
+        let name = input::name(&mut errors, "name", &body.name);
+        let parse = |text: &str| text.parse().ok();
+        let scopes: BTreeSet<TokenScope> =
+            input::find_all(&mut errors, "scopes", &body.scopes, parse, t!(tokens.not_a_scope));
+        if body.scopes.is_empty() {
+            errors.add("scopes", t!(tokens.needs_scope));
+        }
+        check_life(&mut errors, body.expires_in_days);
+        errors.or(())?;
+        let expires_at = body.expires_in_days.map(|days| system.now() + TimeDelta::days(days));
+        let scopes: Vec<_> = scopes.into_iter().collect();
+        no_more_than_caller(&tx, caller, &scopes, expires_at).await?;
+        let secret = secret::new();
+        let token = token(system, caller.organization, caller.member, name, &secret, scopes, expires_at);
+        keep(&tx, system, caller.actor(), &token).await?;
+        remember(&tx, caller, key, token.id.0, system.now()).await?;
+        let roster = facts::roster(&tx, caller.organization).await?;
+        tx.commit().await?;
+        Ok(TokenIssued { token: token.view(&roster, system.now()), secret })
+    })
+    .await
 }
 
 /// In how many days a token may expire.

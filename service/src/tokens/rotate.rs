@@ -31,55 +31,49 @@ pub async fn rotate(
     body: RotateTokenBody,
     key: Option<&Idempotency>,
 ) -> Result<TokenIssued, Error> {
-    once(key, || rotate_once(system, caller, id, &body, key)).await
-}
+    let body = &body;
+    once(key, || async {
+        let tx = system.store.write_as(caller).await?;
+        tx.authorize(caller, Permission::TokensManage).await?;
+        let mut token = tokens::lock(&tx, caller.organization, id).await?;
+        if recall(&tx, caller, key).await?.is_some() {
+            let says = t!(tokens.already_rotated);
+            return Err(Error::Conflict(says.to_owned()));
+        }
+        let roster = facts::roster(&tx, caller.organization).await?;
+        if roster.service_account(token.owner).is_some() {
+            tx.authorize(caller, Permission::MembersManage).await?;
+            may_give(caller, &token.scopes, &roster)?;
+        } else if token.owner != caller.member {
+            return Err(Error::NotYourToken);
+        }
+        if token.pipeline.is_some() {
+            return Err(Error::Conflict(t!(tokens.no_secret).to_owned()));
+        }
+        let now = system.now();
+        if !token.usable(now) {
+            return Err(Error::Conflict(t!(tokens.revoked_or_expired).to_owned()));
+        }
+        let mut errors = FieldErrors::default();
+        let hours = check_hours(&mut errors, "keepPreviousHours", body.keep_previous_hours);
+        check_life(&mut errors, body.expires_in_days);
+        errors.or(())?;
+        if let Some(days) = body.expires_in_days {
+            token.expires_at = Some(now + TimeDelta::days(days));
+        }
+        no_more_than_caller(&tx, caller, &token.scopes, token.expires_at).await?;
 
-async fn rotate_once(
-    system: &System,
-    caller: &Caller,
-    id: TokenId,
-    body: &RotateTokenBody,
-    key: Option<&Idempotency>,
-) -> Result<TokenIssued, Error> {
-    let tx = system.store.write_as(caller).await?;
-    tx.authorize(caller, Permission::TokensManage).await?;
-    let mut token = tokens::lock(&tx, caller.organization, id).await?;
-    if recall(&tx, caller, key).await?.is_some() {
-        let says = t!(tokens.already_rotated);
-        return Err(Error::Conflict(says.to_owned()));
-    }
-    let roster = facts::roster(&tx, caller.organization).await?;
-    if roster.service_account(token.owner).is_some() {
-        tx.authorize(caller, Permission::MembersManage).await?;
-        may_give(caller, &token.scopes, &roster)?;
-    } else if token.owner != caller.member {
-        return Err(Error::NotYourToken);
-    }
-    if token.pipeline.is_some() {
-        return Err(Error::Conflict(t!(tokens.no_secret).to_owned()));
-    }
-    let now = system.now();
-    if !token.usable(now) {
-        return Err(Error::Conflict(t!(tokens.revoked_or_expired).to_owned()));
-    }
-    let mut errors = FieldErrors::default();
-    let hours = check_hours(&mut errors, "keepPreviousHours", body.keep_previous_hours);
-    check_life(&mut errors, body.expires_in_days);
-    errors.or(())?;
-    if let Some(days) = body.expires_in_days {
-        token.expires_at = Some(now + TimeDelta::days(days));
-    }
-    no_more_than_caller(&tx, caller, &token.scopes, token.expires_at).await?;
-
-    let secret = secret::new();
-    let previous = std::mem::replace(&mut token.secret_hash, fingerprint(&secret));
-    token.prefix = secret::shown(&secret);
-    token.previous = (hours > 0).then(|| (previous, now + TimeDelta::hours(hours.into())));
-    token.previous_used_at = None;
-    tokens::rotated(&tx, &token).await?;
-    let happening = Happening::TokenRotated { previous_hours: hours };
-    events::tell(&tx, system, caller, t!(subjects.token, name = token.name), happening).await?;
-    remember(&tx, caller, key, token.id.0, now).await?;
-    tx.commit().await?;
-    Ok(TokenIssued { token: token.view(&roster, now), secret })
+        let secret = secret::new();
+        let previous = std::mem::replace(&mut token.secret_hash, fingerprint(&secret));
+        token.prefix = secret::shown(&secret);
+        token.previous = (hours > 0).then(|| (previous, now + TimeDelta::hours(hours.into())));
+        token.previous_used_at = None;
+        tokens::rotated(&tx, &token).await?;
+        let happening = Happening::TokenRotated { previous_hours: hours };
+        events::tell(&tx, system, caller, t!(subjects.token, name = token.name), happening).await?;
+        remember(&tx, caller, key, token.id.0, now).await?;
+        tx.commit().await?;
+        Ok(TokenIssued { token: token.view(&roster, now), secret })
+    })
+    .await
 }

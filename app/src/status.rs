@@ -3,7 +3,6 @@
 use governance::Refusal;
 use governance::refusal::Violation;
 use service::Error;
-use uuid::Uuid;
 
 use crate::Refused;
 use crate::refused::quoted;
@@ -49,14 +48,6 @@ pub fn status(error: &Error) -> u16 {
     }
 }
 
-/// Logs an internal error under a new id. The user sees the id, so an operator can find the log entry.
-pub fn log_internal(error: &Error) -> Uuid {
-    let id = Uuid::new_v4();
-    let cause = std::error::Error::source(error).map(ToString::to_string).unwrap_or_default();
-    tracing::error!(error_id = %id, cause, "internal error");
-    id
-}
-
 impl From<Error> for Refused {
     fn from(error: Error) -> Self {
         let code = status(&error);
@@ -91,7 +82,7 @@ impl From<Error> for Refused {
                 Self { impact: Some(Box::new(impact)), ..Self::new(code, t!(problems.unconfirmed)) }
             }
             Error::Internal(_) => {
-                let id = log_internal(&error);
+                let id = error.log("failed to serve a page or form");
                 Self::new(code, t!(problems.internal_with_id, id))
             }
             Error::NotFound(_)

@@ -86,5 +86,6 @@ fn span<B>(request: &Request<B>) -> tracing::Span {
     let id = request.extensions().get::<RequestId>().and_then(|id| id.header_value().to_str().ok()).unwrap_or_default();
     // The pattern, not the path: one-time addresses are secrets, and logs are not.
     let route = request.extensions().get::<MatchedPath>().map(MatchedPath::as_str).unwrap_or_default();
-    tracing::info_span!("request", method = %request.method(), route, id)
+    // At the highest level, so that errors carry the request's id whatever `RUST_LOG` says.
+    tracing::error_span!("request", method = %request.method(), route, id)
 }

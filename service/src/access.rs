@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 ///
 /// # Errors
 /// [`Error::Unauthenticated`] where the caller is no active member any more.
+#[tracing::instrument(skip_all)]
 pub async fn permissions(system: &System, caller: &Caller) -> Result<BTreeSet<Permission>, Error> {
     system.store.read().await?.permissions(caller).await
 }

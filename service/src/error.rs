@@ -3,8 +3,10 @@
 use crate::store::Outage;
 use governance::impact::Impact;
 use governance::{FieldErrors, Permission, Refusal};
-use opaque::Opaque;
+use std::panic::Location;
 use thiserror::Error;
+use tracing::{Metadata, Span};
+use uuid::Uuid;
 
 /// What went wrong.
 #[derive(Debug, Error)]
@@ -63,7 +65,7 @@ pub enum Error {
     Unavailable(#[from] Outage),
     /// Our fault. The text is for the log, never for the caller.
     #[error("{}", t!(errors.internal))]
-    Internal(#[source] Opaque),
+    Internal(#[source] InternalError),
 }
 
 impl From<FieldErrors> for Error {
@@ -78,22 +80,108 @@ impl Error {
         Self::Invalid(FieldErrors::one(field, message))
     }
 
-    /// An internal error that tells the log what happened.
-    pub fn internal(cause: impl std::fmt::Display) -> Self {
-        Self::Internal(Opaque(cause.to_string()))
+    /// Creates an internal error that remembers its cause, the calling line and the running operation. For a `Result`, use
+    /// [`OrInternal::or_internal`]: `map_err(Error::internal)` would remember a line of the standard library.
+    #[track_caller]
+    pub fn internal(cause: impl Into<Cause>) -> Self {
+        let (location, operation) = (Location::caller(), Span::current().metadata());
+        Self::Internal(InternalError { cause: cause.into(), location, operation })
+    }
+
+    /// Logs the error with its causes and its origin, and returns the id under which an operator finds that line.
+    pub fn log(&self, message: &str) -> Uuid {
+        let id = Uuid::now_v7();
+        let internal = if let Self::Internal(internal) = self { Some(internal) } else { None };
+        let operation = internal.and_then(|internal| internal.operation);
+        tracing::error!(
+            error_id = %id,
+            cause = self.causes(),
+            operation = operation.map(|span| format!("{}::{}", span.target(), span.name())),
+            location = internal.map(|internal| internal.location.to_string()),
+            "{message}"
+        );
+        id
+    }
+
+    /// Joins the chain of causes into one line, the outermost first. It's for operators, never for callers.
+    pub fn causes(&self) -> String {
+        let first: &dyn std::error::Error = if let Self::Internal(internal) = self { internal } else { self };
+        let causes = std::iter::successors(first.source(), |cause| cause.source()).map(ToString::to_string);
+        // Many errors already repeat their source in their own message.
+        causes.fold(
+            first.to_string(),
+            |line, cause| if line.contains(&cause) { line } else { format!("{line}: {cause}") },
+        )
     }
 }
 
-mod opaque {
-    /// The cause of an internal error, as text for the log.
-    #[derive(Debug, thiserror::Error)]
-    #[error("{0}")]
-    pub struct Opaque(pub(super) String);
+type Cause = Box<dyn std::error::Error + Send + Sync>;
+
+/// The cause and origin of an [`Error::Internal`].
+#[derive(Debug)]
+pub struct InternalError {
+    cause: Cause,
+    location: &'static Location<'static>,
+    /// The innermost span. `None` if the log level turns spans off.
+    operation: Option<&'static Metadata<'static>>,
+}
+
+impl std::fmt::Display for InternalError {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.cause.fmt(formatter)
+    }
+}
+
+impl std::error::Error for InternalError {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        self.cause.source()
+    }
+}
+
+/// Turns any error into an [`Error::Internal`] that remembers the calling line.
+pub trait OrInternal<T> {
+    fn or_internal(self) -> Result<T, Error>;
+}
+
+impl<T, E: Into<Cause>> OrInternal<T> for Result<T, E> {
+    #[track_caller]
+    fn or_internal(self) -> Result<T, Error> {
+        // Not `map_err`: a closure would hide the caller.
+        match self {
+            Ok(value) => Ok(value),
+            Err(cause) => Err(Error::internal(cause)),
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Error;
+    use super::{Error, OrInternal};
+    use sea_orm::DbErr;
+
+    #[derive(Debug, thiserror::Error)]
+    #[error("failed to read the key")]
+    struct Outer(#[source] std::io::Error);
+
+    fn line_of(result: Result<(), Error>) -> u32 {
+        let Err(Error::Internal(internal)) = result else { panic!("{result:?}") };
+        assert_eq!(internal.location.file(), file!());
+        internal.location.line()
+    }
+
+    #[test]
+    fn internal_error_keeps_its_causes_but_does_not_show_them() {
+        let error = Error::internal(Outer(std::io::Error::other("disk on fire")));
+        assert_eq!(error.causes(), "failed to read the key: disk on fire");
+        assert!(!error.to_string().contains("key"), "{error}");
+    }
+
+    #[test]
+    fn internal_error_remembers_the_line_that_failed() {
+        assert_eq!(line_of(Err("failed").or_internal()), line!());
+        let (query, line) = (|| Ok(Err(DbErr::Custom("failed".into()))?), line!());
+        assert_eq!(line_of(query()), line);
+    }
 
     #[test]
     fn one_second_to_wait_is_told_as_one() {

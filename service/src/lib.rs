@@ -73,6 +73,6 @@ pub mod webhooks;
 
 pub use caller::{Caller, TokenCaller};
 pub use clock::Clock;
-pub use error::Error;
+pub use error::{Error, OrInternal};
 pub use store::idempotency::Idempotency;
 pub use system::System;

@@ -5,7 +5,7 @@
 //! break-glass sessions; other events stay with those who may read the audit log, and are not told here.
 
 use crate::store::{Following, facts, log, notifications, organizations};
-use crate::{Caller, Error, System, requests};
+use crate::{Caller, Error, OrInternal, System, requests};
 use governance::event::EventKind;
 use governance::wire::live::{LiveCounts, LiveNews};
 use std::time::Duration;
@@ -17,6 +17,7 @@ const MOST: u64 = 100;
 const TOGETHER: Duration = Duration::from_millis(150);
 
 /// The sequence of the newest event of the caller's organization.
+#[tracing::instrument(skip_all)]
 pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
     organizations::event_sequence(&system.store.read().await?, caller.organization).await
 }
@@ -25,6 +26,7 @@ pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
 ///
 /// # Errors
 /// [`Error::Unauthenticated`] where the caller is no active member any more. Tokens have no pages.
+#[tracing::instrument(skip_all)]
 pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNews, Error> {
     caller.in_person(t!(errors.follow_live_updates))?;
     let organization = caller.organization;
@@ -86,7 +88,7 @@ impl Follow {
         if self.told.is_some() && tokio::time::timeout(patience, self.following.changed()).await.is_ok() {
             tokio::time::sleep(TOGETHER).await;
         }
-        let _permit = self.system.live_reads().acquire().await.map_err(Error::internal)?;
+        let _permit = self.system.live_reads().acquire().await.or_internal()?;
         self.following.skip_pending();
         let news = news(&self.system, &self.caller, self.since).await?;
         let same = news.events.is_empty() && !news.sessions && self.told == Some(news.counts);
@@ -101,6 +103,7 @@ impl Follow {
 ///
 /// # Errors
 /// The database cannot be reached.
+#[tracing::instrument(skip_all)]
 pub async fn relay(system: &System) -> Result<(), Error> {
     system.store.relay().await
 }

@@ -4,7 +4,7 @@
 
 use crate::bindings::place;
 use crate::store::{Tx, facts, policies, replay};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use chrono::TimeDelta;
 use governance::ids::{MemberId, TemplateId};
 use governance::policy::{Binding, Mode, Policy, Template};
@@ -24,6 +24,7 @@ use uuid::Uuid;
 ///
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Invalid`] with every field that cannot be accepted.
+#[tracing::instrument(skip_all)]
 pub async fn of_policy(
     system: &System,
     caller: &Caller,
@@ -67,6 +68,7 @@ pub async fn of_policy(
 ///
 /// # Errors
 /// [`Error::Invalid`] with every field that cannot be accepted.
+#[tracing::instrument(skip_all)]
 pub async fn of_draft(system: &System, caller: &Caller, body: &DraftReplayBody) -> Result<ReplayView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
@@ -171,7 +173,7 @@ impl Run {
             }
         }
         drop(send);
-        let (run, facts, tally) = looking.await.map_err(Error::internal)?;
+        let (run, facts, tally) = looking.await.or_internal()?;
         let pace = replay::pace(tx, period).await?;
         Ok(ReplayView {
             days: run.days,

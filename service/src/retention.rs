@@ -4,7 +4,7 @@
 
 use crate::audit::signing_key;
 use crate::store::{events, organizations, retention as store};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use chrono::Months;
 use governance::audit::{Hash, SignedPayloads};
 use governance::event::{Actor, Happening};
@@ -22,6 +22,7 @@ const PIECE: u64 = 500;
 ///
 /// # Errors
 /// A missing scope.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -33,6 +34,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> 
 ///
 /// # Errors
 /// A missing permission, [`Error::Invalid`] with the fields of [`Retention`].
+#[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, wanted: Retention) -> Result<Retention, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -59,6 +61,7 @@ pub struct Outdated {
 }
 
 /// The next piece of what is outdated, in any organization; `None` where nothing is.
+#[tracing::instrument(skip_all)]
 pub async fn outdated(system: &System) -> Result<Option<Outdated>, Error> {
     let tx = system.store.read().await?;
     for id in organizations::all(&tx).await? {
@@ -119,7 +122,7 @@ impl Export<'_> {
             None if self.next == requests.len() => {
                 let lines = Hash(self.hash.clone().finalize().into());
                 let signed = SignedPayloads::sign(organization.id, lines, &signing_key(system).await?);
-                format!("{{\"signed\":{}}}\n", serde_json::to_string(&signed).map_err(Error::internal)?)
+                format!("{{\"signed\":{}}}\n", serde_json::to_string(&signed).or_internal()?)
             }
             None => return Ok(None),
         };
@@ -130,6 +133,7 @@ impl Export<'_> {
 }
 
 /// Removes these payloads, and tells of it in the audit log.
+#[tracing::instrument(skip_all)]
 pub async fn remove(system: &System, outdated: &Outdated) -> Result<(), Error> {
     let Outdated { organization, months, requests } = outdated;
     let ids: Vec<RequestId> = requests.iter().map(|(id, ..)| *id).collect();

@@ -13,6 +13,7 @@ use governance::{Facts, Permission};
 ///
 /// # Errors
 /// [`Error::Invalid`] with every field that cannot be accepted.
+#[tracing::instrument(skip_all)]
 pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) -> Result<SimulationView, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
@@ -29,6 +30,7 @@ pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) ->
 ///
 /// # Errors
 /// Request not found.
+#[tracing::instrument(skip_all)]
 pub async fn of_request(system: &System, caller: &Caller, id: RequestId) -> Result<SimulationBody, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use service::accounts::factors::{self, Answer, OwnFactors, Proof};
 use service::accounts::{SignedIn, login};
-use service::{Caller, Error};
+use service::{Caller, Error, OrInternal};
 
 use super::{Visit, Who};
 
@@ -72,7 +72,7 @@ impl Visit {
     }
 
     pub(super) async fn note_first_step(&self, at: Timestamp) -> Result<(), Error> {
-        self.session().insert(FIRST_STEP, at).await.map_err(Error::internal)
+        self.session().insert(FIRST_STEP, at).await.or_internal()
     }
 
     /// Extracts the login from the session value at [`Visit::SECOND_STEP_KEY`].
@@ -94,17 +94,17 @@ impl Visit {
         let challenge = self.take_challenge().await?;
         let confirmation = factors::prove(self.system(), signed_in.login, answer(given, &challenge)).await?;
         // Carry the provider account over to the new session, so that the user can log out there too.
-        let provider: Option<Value> = self.session().get(Self::PROVIDER).await.map_err(Error::internal)?;
+        let provider: Option<Value> = self.session().get(Self::PROVIDER).await.or_internal()?;
         let proof = if confirmation.is_none() && !given.passkey.is_empty() {
             // A security key without a PIN doesn't identify its user, so the proof dates from the first step.
-            self.session().get(FIRST_STEP).await.map_err(Error::internal)?.map(|at| Proof { at, by: None })
+            self.session().get(FIRST_STEP).await.or_internal()?.map(|at| Proof { at, by: None })
         } else {
             Some(self.proof_by(confirmation))
         };
         self.enter(signed_in, proof).await?;
         self.note_second_factor().await?;
         match provider {
-            Some(provider) => self.session().insert(Self::PROVIDER, provider).await.map_err(Error::internal),
+            Some(provider) => self.session().insert(Self::PROVIDER, provider).await.or_internal(),
             None => Ok(()),
         }
     }
@@ -134,10 +134,10 @@ impl Visit {
     ///
     /// In that case, moves the session back to the second login step and fails with [`Error::Unauthenticated`].
     pub(super) async fn check_second_factor(&self, signed_in: SignedIn) -> Result<(), Error> {
-        if self.session().get::<bool>(SECOND_FACTOR).await.map_err(Error::internal)? == Some(true) {
+        if self.session().get::<bool>(SECOND_FACTOR).await.or_internal()? == Some(true) {
             return Ok(());
         }
-        self.session().remove_value(Who::KEY).await.map_err(Error::internal)?;
+        self.session().remove_value(Who::KEY).await.or_internal()?;
         self.await_second_step(signed_in).await?;
         Err(Error::Unauthenticated)
     }
@@ -159,17 +159,17 @@ impl Visit {
         if proof.by.is_some() {
             self.note_second_factor().await?;
         }
-        self.session().insert(PROOF, proof).await.map_err(Error::internal)
+        self.session().insert(PROOF, proof).await.or_internal()
     }
 
     /// Records that the user used a second factor in this session. A security key without a PIN counts.
     pub async fn note_second_factor(&self) -> Result<(), Error> {
-        self.session().insert(SECOND_FACTOR, true).await.map_err(Error::internal)
+        self.session().insert(SECOND_FACTOR, true).await.or_internal()
     }
 
     /// Returns the time and method of the user's latest authentication.
     pub async fn proof(&self) -> Result<Option<Proof>, Error> {
-        self.session().get(PROOF).await.map_err(Error::internal)
+        self.session().get(PROOF).await.or_internal()
     }
 
     /// Returns whether the user used a second factor recently enough to approve without another one.
@@ -231,7 +231,7 @@ impl Visit {
     pub async fn take_challenge(&self) -> Result<String, Error> {
         let challenge = self.kept(CHALLENGE).await?;
         if challenge.is_some() {
-            self.session().remove_value(CHALLENGE).await.map_err(Error::internal)?;
+            self.session().remove_value(CHALLENGE).await.or_internal()?;
         }
         Ok(challenge.unwrap_or_default())
     }
@@ -247,16 +247,16 @@ impl Visit {
     }
 
     pub async fn forget_new_app(&self) -> Result<(), Error> {
-        self.session().remove_value(APP).await.map(drop).map_err(Error::internal)
+        self.session().remove_value(APP).await.map(drop).or_internal()
     }
 
     async fn keep<T: Serialize>(&self, key: &str, what: T) -> Result<(), Error> {
         let since = Since { at: self.system().now(), what };
-        self.session().insert(key, since).await.map_err(Error::internal)
+        self.session().insert(key, since).await.or_internal()
     }
 
     async fn kept<T: DeserializeOwned>(&self, key: &str) -> Result<Option<T>, Error> {
-        let kept: Option<Since<T>> = self.session().get(key).await.map_err(Error::internal)?;
+        let kept: Option<Since<T>> = self.session().get(key).await.or_internal()?;
         let now = self.system().now();
         Ok(kept.filter(|kept| now - kept.at <= LASTS).map(|kept| kept.what))
     }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use service::accounts::browsers::{self, Browser, KNOWN};
 use service::accounts::factors::Proof;
 use service::accounts::{self, SignedIn};
-use service::{Caller, Error, System};
+use service::{Caller, Error, OrInternal, System};
 use tower_cookies::cookie::SameSite;
 use tower_cookies::cookie::time::Duration;
 use tower_cookies::{Cookie, Cookies};
@@ -152,7 +152,7 @@ impl Visit {
     pub(super) async fn enter(&self, signed_in: SignedIn, proof: Option<Proof>) -> Result<(), Error> {
         self.begin_anew(signed_in).await?;
         browsers::note_login(&self.system, signed_in.login, &self.browser, self.mark().as_deref()).await?;
-        self.session.insert(Self::BROWSER, &*self.browser).await.map_err(Error::internal)?;
+        self.session.insert(Self::BROWSER, &*self.browser).await.or_internal()?;
         if let Some(proof) = proof {
             self.note_proof(proof).await?;
         }
@@ -167,9 +167,9 @@ impl Visit {
         let unsent = self.session.get::<Vec<Unsent>>(Unsent::KEY).await.ok().flatten().unwrap_or_default();
         let unsent: Vec<_> = unsent.into_iter().filter(|form| form.login == signed_in.login).collect();
         self.session.clear().await;
-        self.session.cycle_id().await.map_err(Error::internal)?;
+        self.session.cycle_id().await.or_internal()?;
         if !unsent.is_empty() {
-            self.session.insert(Unsent::KEY, unsent).await.map_err(Error::internal)?;
+            self.session.insert(Unsent::KEY, unsent).await.or_internal()?;
         }
         Ok(())
     }
@@ -192,8 +192,8 @@ impl Visit {
     pub async fn sign_out(&self) -> Result<(), Error> {
         self.known(|known| *known = Known::default());
         // Load the session first. If it no longer exists, that clears its id, so there is nothing to delete.
-        self.session.get_value(Who::KEY).await.map_err(Error::internal)?;
-        self.session.flush().await.map_err(Error::internal)
+        self.session.get_value(Who::KEY).await.or_internal()?;
+        self.session.flush().await.or_internal()
     }
 
     /// Switches to another of the login's organizations. Fails with [`Error::NotFound`] unless the login is an active
@@ -208,18 +208,18 @@ impl Visit {
     }
 
     async fn who(&self) -> Result<Who, Error> {
-        let who = self.session.get::<Who>(Who::KEY).await.map_err(Error::internal)?.ok_or(Error::Unauthenticated)?;
+        let who = self.session.get::<Who>(Who::KEY).await.or_internal()?.ok_or(Error::Unauthenticated)?;
         let now = self.system.now();
         if now - who.seen >= SEEN {
-            self.session.insert(Who::KEY, Who { seen: now, ..who }).await.map_err(Error::internal)?;
-            self.session.insert(Self::BROWSER, &*self.browser).await.map_err(Error::internal)?;
+            self.session.insert(Who::KEY, Who { seen: now, ..who }).await.or_internal()?;
+            self.session.insert(Self::BROWSER, &*self.browser).await.or_internal()?;
         }
         Ok(who)
     }
 
     async fn put(&self, who: Who) -> Result<(), Error> {
         self.known(|known| *known = Known::default());
-        self.session.insert(Who::KEY, who).await.map_err(Error::internal)
+        self.session.insert(Who::KEY, who).await.or_internal()
     }
 
     fn known<T>(&self, with: impl FnOnce(&mut Known) -> T) -> T {

@@ -11,8 +11,6 @@ mod restore;
 mod serve;
 mod upgrade;
 
-use std::error::Error as _;
-
 use crate::config::{Admin, Audit, Cli, Command};
 use crate::logging;
 
@@ -56,7 +54,7 @@ pub fn explain(error: service::Error) -> Failure {
             let lines = errors.0.iter().map(|error| format!("{} {}", error.field, error.message));
             lines.collect::<Vec<_>>().join("; ").into()
         }
-        service::Error::Internal(_) => error.source().map_or_else(|| error.to_string(), ToString::to_string).into(),
+        service::Error::Internal(_) => error.causes().into(),
         _ => error.into(),
     }
 }

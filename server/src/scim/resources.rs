@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 use governance::scim::{Group, User};
 use serde_json::{Value, json};
-use service::Error;
 use service::accounts::providers::scim::{Lookup, Resource, groups, users};
+use service::{Error, OrInternal};
 use uuid::Uuid;
 
 use super::exchange::{Call, Object};
@@ -51,7 +51,7 @@ impl Attributes for User {
     const SCHEMA: &'static Schema = &USER;
 
     fn read(body: &Object) -> Result<Self, Error> {
-        serde_json::from_value(USER.read(body)?.into()).map_err(Error::internal)
+        serde_json::from_value(USER.read(body)?.into()).or_internal()
     }
 
     fn write(&self, _: &str) -> Result<Object, Error> {

@@ -18,7 +18,7 @@ use crate::state::AppState;
 pub async fn log_out(State(state): State<AppState>, visit: Visit, session: Session) -> Redirect {
     let farewell = single_sign_on::farewell(&state, &session).await;
     if let Err(error) = visit.sign_out().await {
-        app::status::log_internal(&error);
+        error.log("failed to end a session");
     }
     if farewell.is_some() {
         flash::put(&session, &Flash { farewell, ..Flash::default() }).await;

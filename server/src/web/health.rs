@@ -34,8 +34,8 @@ const AWAY: &str = "the database does not answer\n";
 
 /// What keeps the database from doing its work, if anything.
 async fn look(store: &Store) -> Result<(), &'static str> {
-    let away = |error| {
-        app::status::log_internal(&error);
+    let away = |error: service::Error| {
+        error.log("failed the readiness check");
         AWAY
     };
     let tx = store.read().await.map_err(away)?;

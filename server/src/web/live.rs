@@ -102,7 +102,7 @@ fn told(
             Err(Error::Unauthenticated) => return None,
             // The browser connects again, and goes on where it was.
             Err(error) => {
-                app::status::log_internal(&error);
+                error.log("failed to send live updates");
                 return None;
             }
         };

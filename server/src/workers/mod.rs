@@ -86,7 +86,7 @@ pub fn start(
 async fn relay(system: &System) {
     loop {
         if let Err(error) = live::relay(system).await {
-            let id = app::status::log_internal(&error);
+            let id = error.log("failed to listen to other processes");
             tracing::warn!(error_id = %id, "no contact with other processes. Until it's back, open pages check for changes themselves");
         }
         tokio::time::sleep(RELAY_AGAIN).await;
@@ -115,8 +115,7 @@ async fn every<F: Future<Output = Result<(), Error>>>(
 
 /// Logs what went wrong in a worker, with the id under which the error itself is logged.
 pub(crate) fn log(error: &Error, worker: &str, what: &str) {
-    let id = app::status::log_internal(error);
-    tracing::error!(worker, error_id = %id, "{what}");
+    tracing::error_span!("job", name = worker).in_scope(|| error.log(what));
 }
 
 /// Spreads processes that start together over the period.

@@ -28,6 +28,7 @@ pub struct Bootstrap {
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields `organization`, `email`, `password`, `token`.
+#[tracing::instrument(skip_all)]
 pub async fn bootstrap(system: &System, wanted: Bootstrap) -> Result<bool, Error> {
     if !setup::needed(system).await? {
         return Ok(false);

@@ -85,6 +85,7 @@ pub fn new_mark() -> String {
 /// Notes that someone logged in. If it wasn't with the first browser of theirs that is known, nor with one that they used
 /// before, they are mailed, unless they don't want that. `mark` is what the browser is known by. A program has none, so its name
 /// and address count.
+#[tracing::instrument(skip_all)]
 pub async fn note_login(system: &System, login: LoginId, browser: &Browser, mark: Option<&str>) -> Result<(), Error> {
     // No cookie can say what stands for a program.
     let known_by = match mark {
@@ -106,6 +107,7 @@ pub async fn note_login(system: &System, login: LoginId, browser: &Browser, mark
 }
 
 /// Chooses whether to be mailed when someone logs in with a new browser.
+#[tracing::instrument(skip_all)]
 pub async fn mail_new_logins(system: &System, login: LoginId, wanted: bool) -> Result<(), Error> {
     let tx = system.store.write().await?;
     logins::set_mails_new_logins(&tx, login, wanted).await?;

@@ -16,6 +16,7 @@ const LONGEST: usize = 255;
 ///
 /// # Errors
 /// [`Error::TokenForbidden`] for API tokens.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Error> {
     caller.in_person(t!(errors.read_account))?;
     let roster = facts::roster(&system.store.read().await?, caller.organization).await?;
@@ -26,6 +27,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Err
 ///
 /// # Errors
 /// [`Error::TokenForbidden`] for API tokens; [`Error::Invalid`] with the fields of [`CodeHostNames`].
+#[tracing::instrument(skip_all)]
 pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Result<CodeHostNames, Error> {
     caller.in_person(t!(errors.change_account))?;
     let tx = system.store.write_as(caller).await?;

@@ -34,6 +34,7 @@ pub async fn is_verified(tx: &Tx, login: LoginId) -> Result<bool, Error> {
 ///
 /// # Errors
 /// [`Error::NotFound`], [`Error::Unauthenticated`].
+#[tracing::instrument(skip_all)]
 pub async fn is_verified_of(system: &System, caller: &Caller, member: MemberId) -> Result<bool, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -48,6 +49,7 @@ pub async fn is_verified_of(system: &System, caller: &Caller, member: MemberId) 
 ///
 /// # Errors
 /// [`Error::Unauthenticated`] where it is gone.
+#[tracing::instrument(skip_all)]
 pub async fn account(system: &System, login: LoginId) -> Result<Account, Error> {
     logins::account(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)
 }
@@ -56,6 +58,7 @@ pub async fn account(system: &System, login: LoginId) -> Result<Account, Error> 
 ///
 /// # Errors
 /// [`Error::Conflict`] where no mail server is configured, or it is verified already; [`Error::TooMany`].
+#[tracing::instrument(skip_all)]
 pub async fn request_verification(system: &System, login: LoginId) -> Result<String, Error> {
     let Account { email, verified, .. } = account(system, login).await?;
     if verified {
@@ -71,6 +74,7 @@ pub async fn request_verification(system: &System, login: LoginId) -> Result<Str
 /// # Errors
 /// [`Error::Invalid`] with the fields `email` and `password`; [`Error::Conflict`] where no mail server is configured, and without
 /// a password or a proof; [`Error::TooMany`].
+#[tracing::instrument(skip_all)]
 pub async fn request_change(
     system: &System,
     login: LoginId,
@@ -127,6 +131,7 @@ pub(super) async fn mailed_link(
 ///
 /// # Errors
 /// [`Error::NotFound`] where the link doesn't work, or no longer.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     standing(&system.store.read().await?, system, login, secret).await
 }
@@ -143,6 +148,7 @@ async fn standing(tx: &Tx, system: &System, login: LoginId, secret: &str) -> Res
 /// # Errors
 /// [`Error::NotFound`] as [`show`]; [`Error::Conflict`] where another login has the address by now, or a provider knows
 /// another member by it.
+#[tracing::instrument(skip_all)]
 pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     let now = system.now();
     let tx = system.store.write().await?;

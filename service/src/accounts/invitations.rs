@@ -35,6 +35,7 @@ const LASTS: TimeDelta = TimeDelta::days(7);
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`InvitationBody`]; a missing permission, also one that a
 /// role would grant; [`Error::OwnersOnly`] for the role owner.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -145,6 +146,7 @@ fn drafted(
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -157,6 +159,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView
 ///
 /// # Errors
 /// A missing permission, [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -171,6 +174,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
 ///
 /// # Errors
 /// [`Error::NotFound`] where it cannot be used, or no longer.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Error> {
     let tx = system.store.read().await?;
     let (invitation, _) = standing(&tx, system, secret, false).await?;
@@ -190,6 +194,7 @@ pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Erro
 /// [`Error::NotFound`] as [`show`]; [`Error::BadCredentials`] and [`Error::TooMany`] for an existing
 /// login; [`Error::Invalid`] with the fields of [`AcceptBody`]; [`Error::Conflict`] where the address
 /// became a member's meanwhile, and where passwords are turned off.
+#[tracing::instrument(skip_all)]
 pub async fn accept(system: &System, secret: &str, body: AcceptBody) -> Result<SignedIn, Error> {
     let shown = show(system, secret).await?;
     password::allowed(system)?;

@@ -16,6 +16,7 @@ use std::net::IpAddr;
 /// # Errors
 /// [`Error::TooMany`] attempts, [`Error::BadCredentials`] also for somebody who is no active
 /// member anywhere; [`Error::Conflict`] where passwords are turned off.
+#[tracing::instrument(skip_all)]
 pub async fn login(system: &System, email: &str, password: &SecretString, address: IpAddr) -> Result<SignedIn, Error> {
     let email = email.trim().to_lowercase();
     system.attempts().from(address)?;
@@ -47,6 +48,7 @@ pub(super) async fn prove(system: &System, email: &str, password: &SecretString)
 /// # Errors
 /// [`Error::Invalid`] with the field `password`; [`Error::TooMany`] attempts; [`Refusal::StepUpRequired`] of someone who has
 /// a second factor.
+#[tracing::instrument(skip_all)]
 pub async fn confirm_password(system: &System, login: LoginId, password: &SecretString) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let login = logins::find(&tx, login).await?.ok_or(Error::Unauthenticated)?;
@@ -65,6 +67,7 @@ pub async fn confirm_password(system: &System, login: LoginId, password: &Secret
 /// # Errors
 /// [`Error::Invalid`] with the fields `old` and `new`; [`Error::TooMany`] attempts; [`Error::Conflict`] where passwords are
 /// turned off.
+#[tracing::instrument(skip_all)]
 pub async fn change_password(
     system: &System,
     login: LoginId,
@@ -94,6 +97,7 @@ pub async fn change_password(
 }
 
 /// The organizations in which a login is an active member, by name.
+#[tracing::instrument(skip_all)]
 pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     members::memberships(&system.store.read_single().await?, login).await
 }
@@ -103,6 +107,7 @@ pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membersh
 ///
 /// # Errors
 /// [`Error::Unauthenticated`] where the login is no active member anywhere.
+#[tracing::instrument(skip_all)]
 pub async fn caller(system: &System, login: LoginId, organization: Option<OrganizationId>) -> Result<Caller, Error> {
     caller_among(&memberships(system, login).await?, organization)
 }

@@ -13,6 +13,7 @@ use governance::zone::Tz;
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields `name` and `email`.
+#[tracing::instrument(skip_all)]
 pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<String, Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", name);

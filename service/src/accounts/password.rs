@@ -2,7 +2,7 @@
 
 use crate::blocking::blocking;
 use crate::store::logins::Login;
-use crate::{Error, System};
+use crate::{Error, OrInternal, System};
 use argon2::password_hash::phc::PasswordHash;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 use argon2::{Algorithm, Argon2, Params, Version};
@@ -44,8 +44,7 @@ impl Hashing {
     pub(crate) async fn hash(&self, password: &SecretString) -> Result<String, Error> {
         let (argon2, password) = (self.argon2(), password.clone());
         self.work(move || {
-            let hash: PasswordHash =
-                argon2.hash_password(password.expose_secret().as_bytes()).map_err(Error::internal)?;
+            let hash: PasswordHash = argon2.hash_password(password.expose_secret().as_bytes()).or_internal()?;
             Ok(hash.to_string())
         })
         .await
@@ -60,7 +59,7 @@ impl Hashing {
         };
         let (argon2, password) = (self.argon2(), password.clone());
         self.work(move || {
-            let hash = PasswordHash::new(&hash).map_err(Error::internal)?;
+            let hash = PasswordHash::new(&hash).or_internal()?;
             Ok(argon2.verify_password(password.expose_secret().as_bytes(), &hash).is_ok())
         })
         .await
@@ -70,7 +69,7 @@ impl Hashing {
         &self,
         job: impl FnOnce() -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        let turn = self.turns.clone().acquire_owned().await.map_err(Error::internal)?;
+        let turn = self.turns.clone().acquire_owned().await.or_internal()?;
         // The work holds the turn: it goes on, with its memory, when nobody waits for it any more.
         let job = move || {
             let _turn = turn;
@@ -140,8 +139,8 @@ mod tests {
         let task = tokio::spawn(async move {
             working
                 .work(move || {
-                    started.send(()).map_err(Error::internal)?;
-                    finished.recv().map_err(Error::internal)
+                    started.send(()).or_internal()?;
+                    finished.recv().or_internal()
                 })
                 .await
         });

@@ -16,6 +16,7 @@ use secrecy::SecretString;
 const LASTS: TimeDelta = TimeDelta::minutes(30);
 
 /// Whether there is no organization yet.
+#[tracing::instrument(skip_all)]
 pub async fn needed(system: &System) -> Result<bool, Error> {
     Ok(!organizations::any(&system.store.read().await?).await?)
 }
@@ -24,6 +25,7 @@ pub async fn needed(system: &System) -> Result<bool, Error> {
 ///
 /// # Errors
 /// [`Error::Conflict`] where there is an organization already.
+#[tracing::instrument(skip_all)]
 pub async fn link(system: &System) -> Result<String, Error> {
     let secret = secret::random();
     let now = system.now();
@@ -40,6 +42,7 @@ pub async fn link(system: &System) -> Result<String, Error> {
 ///
 /// # Errors
 /// [`Error::NotFound`] where it cannot, or no longer.
+#[tracing::instrument(skip_all)]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let open = setup_links::is_open(&tx, &secret::fingerprint(secret), system.now()).await?;
@@ -50,6 +53,7 @@ pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
 ///
 /// # Errors
 /// [`Error::NotFound`] as [`check`], [`Error::Invalid`] with the fields of [`SetupBody`].
+#[tracing::instrument(skip_all)]
 pub async fn complete(system: &System, secret: &str, body: SetupBody) -> Result<SignedIn, Error> {
     check(system, secret).await?;
     let mut errors = FieldErrors::default();

@@ -12,6 +12,7 @@ use governance::wire::actions::ActionView;
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission; [`Error::Conflict`] while a policy names it, and for a built-in action.
+#[tracing::instrument(skip_all)]
 pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
     let action = named(key);
     change(system, caller, ChangeReason::default(), None, |_| Ok(Change::ArchiveAction { action }.into())).await?;
@@ -22,6 +23,7 @@ pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission; [`Error::Conflict`] for a built-in action.
+#[tracing::instrument(skip_all)]
 pub async fn restore(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
     let action = named(key);
     change(system, caller, ChangeReason::default(), None, |_| Ok(Change::RestoreAction { action }.into())).await?;

@@ -16,6 +16,7 @@ use governance::wire::actions::ActionView;
 /// # Errors
 /// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ActionBody`], a missing permission; [`Error::Conflict`] where
 /// it would lead out of a policy or a freeze, where the action's schema is left out, and for a built-in action.
+#[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &ActionBody) -> Result<ActionView, Error> {
     let action = named(key);
     let faults = schema_faults(system, body).await?;

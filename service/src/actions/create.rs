@@ -14,6 +14,7 @@ use governance::wire::actions::ActionView;
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`ActionBody`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn create(system: &System, caller: &Caller, body: &ActionBody) -> Result<ActionView, Error> {
     let action = with_faults(body.check(), schema_faults(system, body).await?)?;
     let key = action.definition.action;

@@ -23,6 +23,7 @@ use governance::wire::directory::TokenScope;
 ///
 /// # Errors
 /// A token without the scope for it.
+#[tracing::instrument(skip_all)]
 pub async fn known(system: &System, caller: &Caller) -> Result<Actions, Error> {
     // Who may change them is shown them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
@@ -35,6 +36,7 @@ pub async fn known(system: &System, caller: &Caller) -> Result<Actions, Error> {
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, action: Action) -> Result<ActionView, Error> {
     ActionView::of(action, &known(system, caller).await?).ok_or(Error::NotFound(t!(errors.action)))
 }

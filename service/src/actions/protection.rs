@@ -10,6 +10,7 @@ use governance::wire::Ref;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How many policies protect each action somewhere. Archived actions are missing.
+#[tracing::instrument(skip_all)]
 pub async fn protected(system: &System, caller: &Caller) -> Result<BTreeMap<Action, usize>, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -20,6 +21,7 @@ pub async fn protected(system: &System, caller: &Caller) -> Result<BTreeMap<Acti
 }
 
 /// The policies that protect an action somewhere, by name.
+#[tracing::instrument(skip_all)]
 pub async fn protecting(system: &System, caller: &Caller, action: Action) -> Result<Vec<Ref>, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

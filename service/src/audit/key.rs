@@ -45,6 +45,7 @@ impl From<Keyless> for Error {
 ///
 /// # Errors
 /// The database cannot be read or written; within, why there is no key.
+#[tracing::instrument(skip_all)]
 pub async fn signer(system: &System) -> Result<Result<SigningKey, Keyless>, Error> {
     for _ in 0..2 {
         let tx = system.store.read().await?;
@@ -92,6 +93,7 @@ async fn kept(tx: &Tx) -> Result<Result<Option<SigningKey>, Keyless>, Error> {
 ///
 /// # Errors
 /// [`Error::Conflict`] where there is no key, with the reason.
+#[tracing::instrument(skip_all)]
 pub async fn signing_key(system: &System) -> Result<SigningKey, Error> {
     Ok(signer(system).await??)
 }
@@ -100,6 +102,7 @@ pub async fn signing_key(system: &System) -> Result<SigningKey, Error> {
 ///
 /// # Errors
 /// A missing permission; [`Error::Conflict`] where there is no key.
+#[tracing::instrument(skip_all)]
 pub async fn public_key(system: &System, caller: &Caller) -> Result<AuditKeyView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     Ok(installation_key(system).await?.into())
@@ -109,6 +112,7 @@ pub async fn public_key(system: &System, caller: &Caller) -> Result<AuditKeyView
 ///
 /// # Errors
 /// [`Error::Conflict`] where there is no key.
+#[tracing::instrument(skip_all)]
 pub async fn installation_key(system: &System) -> Result<PublicKey, Error> {
     Ok(signing_key(system).await?.public())
 }

@@ -27,6 +27,7 @@ use governance::wire::events::EventView;
 ///
 /// # Errors
 /// A missing permission; [`Error::Invalid`] for a cursor that is none, or of another order.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<EventView>, Error> {
     let after = seek.place::<Cursor>()?;
     let tx = system.store.read().await?;

@@ -10,6 +10,7 @@ const SWEPT: u64 = 1_000;
 
 /// One round. What goes wrong with one organization is logged and leaves the others alone; so is that nothing can be
 /// signed, which leaves the verification alone.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     let key = signer(system).await?;
     if let Err(Keyless(why)) = &key {

@@ -24,6 +24,7 @@ const ASKED: u64 = 100_000;
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn verification(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     // Before the transaction, within which it could not be made.
@@ -36,6 +37,7 @@ pub async fn verification(system: &System, caller: &Caller) -> Result<Verificati
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn verify(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
     verify_up_to(system, caller, ASKED).await
 }
@@ -44,6 +46,7 @@ pub async fn verify(system: &System, caller: &Caller) -> Result<VerificationView
 ///
 /// # Errors
 /// As [`verify`].
+#[tracing::instrument(skip_all)]
 pub async fn verify_up_to(system: &System, caller: &Caller, most: u64) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     let key = signer(system).await?.ok();
@@ -55,6 +58,7 @@ pub async fn verify_up_to(system: &System, caller: &Caller, most: u64) -> Result
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn alarm(system: &System, caller: &Caller) -> Result<Option<Fault>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::SecurityAlerts).await?;

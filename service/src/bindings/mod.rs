@@ -7,7 +7,7 @@ use crate::policies::change::change;
 use crate::policies::{ChangeReason, binding_view};
 use crate::store::idempotency::{once, recall};
 use crate::store::{Tx, facts, requests};
-use crate::{Caller, Error, Idempotency, System};
+use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::ids::{BindingId, RequestId, TemplateId};
 use governance::payload::Payload;
 use governance::policy::{Change, ChangeSet};
@@ -26,6 +26,7 @@ pub struct Filter {
 }
 
 /// The bindings that fit, the oldest first. Every member may see them.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<Vec<BindingView>, Error> {
     // Who may change bindings is shown them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
@@ -46,6 +47,7 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<V
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: BindingId) -> Result<BindingView, Error> {
     let all = list(system, caller, &Filter::default()).await?;
     all.into_iter().find(|binding| binding.id == id).ok_or(Error::NotFound(t!(errors.binding)))
@@ -58,6 +60,7 @@ pub async fn show(system: &System, caller: &Caller, id: BindingId) -> Result<Bin
 /// [`Error::Invalid`] where the body names no policy or not exactly one resource, or the level is
 /// not the policy's scope; [`Error::Conflict`] where it is bound there already, or the key was used
 /// for something else; [`Error::Unconfirmed`] where it would lock somebody out; violations.
+#[tracing::instrument(skip_all)]
 pub async fn bind(
     system: &System,
     caller: &Caller,
@@ -105,7 +108,7 @@ async fn bound_earlier(
     let Some(Payload::Json { json, .. }) = requests::payload(tx, request.id).await? else {
         return Err(Error::NotFound(t!(errors.binding)));
     };
-    let set: ChangeSet = json.read().map_err(Error::internal)?;
+    let set: ChangeSet = json.read().or_internal()?;
     match set.changes.as_slice() {
         [Change::Bind { binding, .. }] => Ok((*binding, Gated::of(&request))),
         _ => Err(Error::NotFound(t!(errors.binding))),
@@ -117,6 +120,7 @@ async fn bound_earlier(
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] where it is in that mode already, [`Error::Unconfirmed`] where it would lock
 /// somebody out, violations.
+#[tracing::instrument(skip_all)]
 pub async fn set_mode(
     system: &System,
     caller: &Caller,
@@ -131,6 +135,7 @@ pub async fn set_mode(
 ///
 /// # Errors
 /// [`Error::NotFound`], violations.
+#[tracing::instrument(skip_all)]
 pub async fn unbind(system: &System, caller: &Caller, id: BindingId, reason: &str) -> Result<Gated, Error> {
     existing(system, caller, reason.into(), Change::Unbind { binding: id }, id).await
 }

@@ -57,6 +57,7 @@ enum Next {
 }
 
 /// Begins an export of the sessions that fit, in the order of the list. Every member may see them.
+#[tracing::instrument(skip_all)]
 pub async fn begin(system: &System, caller: &Caller, filter: Filter) -> Result<Export, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -11,6 +11,7 @@ use governance::wire::break_glass::SessionView;
 ///
 /// # Errors
 /// [`Error::NotFound`], [`governance::Refusal::FollowUpDone`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn finish_follow_up(system: &System, caller: &Caller, id: FollowUpId) -> Result<SessionView, Error> {
     in_person(caller)?;
     let organization = caller.organization;

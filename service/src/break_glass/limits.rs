@@ -8,6 +8,7 @@ use governance::wire::break_glass::LimitsBody;
 use governance::wire::directory::TokenScope;
 
 /// The limits. Every member may see them.
+#[tracing::instrument(skip_all)]
 pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -20,6 +21,7 @@ pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Erro
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`LimitsBody`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> Result<LimitsBody, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

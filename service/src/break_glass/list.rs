@@ -5,7 +5,7 @@ use super::{Filter, SessionFilter, views};
 use crate::page::Seek;
 use crate::store::break_glass::{self, Position, StoredSession};
 use crate::store::{Tx, facts};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
 use governance::Facts;
 use governance::wire::Page;
@@ -20,6 +20,7 @@ const AT_ONCE: u64 = 200;
 ///
 /// # Errors
 /// [`Error::Invalid`] for a cursor that is none.
+#[tracing::instrument(skip_all)]
 pub async fn list(
     system: &System,
     caller: &Caller,
@@ -36,6 +37,7 @@ pub async fn list(
 ///
 /// # Errors
 /// As [`list`].
+#[tracing::instrument(skip_all)]
 pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<SessionView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -60,6 +62,7 @@ pub(super) async fn found(
 }
 
 /// How many sessions of one kind there are. Every member may see them.
+#[tracing::instrument(skip_all)]
 pub async fn count(system: &System, caller: &Caller, sessions: SessionFilter) -> Result<u64, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -104,7 +107,7 @@ async fn look(
             Some(_) => break_glass::skipped(tx, organization, sessions.iter().map(|kept| kept.session.id)).await?,
             None => Default::default(),
         };
-        let all = u64::try_from(sessions.len()).map_err(Error::internal)? < AT_ONCE;
+        let all = u64::try_from(sessions.len()).or_internal()? < AT_ONCE;
         after = sessions.last().map(position).or(after);
         found.extend(
             sessions.into_iter().filter(|kept| search.fits(&kept.session, skipped.get(&kept.session.id), facts)),

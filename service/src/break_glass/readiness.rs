@@ -27,6 +27,7 @@ pub struct Readiness {
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn readiness(system: &System, caller: &Caller) -> Result<Readiness, Error> {
     super::in_person(caller)?;
     let now = system.now();

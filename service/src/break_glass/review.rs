@@ -18,6 +18,7 @@ const MOST: usize = 20;
 /// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`ReviewBody`];
 /// [`governance::Refusal::OwnSession`], [`governance::Refusal::SessionRuns`],
 /// [`governance::Refusal::AlreadyReviewed`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn review(
     system: &System,
     caller: &Caller,
@@ -46,6 +47,7 @@ pub async fn review(
 ///
 /// # Errors
 /// As [`review`].
+#[tracing::instrument(skip_all)]
 pub async fn check_review(
     system: &System,
     caller: &Caller,

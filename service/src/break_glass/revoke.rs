@@ -13,6 +13,7 @@ use governance::wire::requests::check_text;
 ///
 /// # Errors
 /// [`Error::NotFound`], [`governance::Refusal::SessionOver`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn revoke(
     system: &System,
     caller: &Caller,

@@ -37,6 +37,7 @@ pub struct Other {
 
 /// The sessions that are active now: the caller's own, and those of others for who is alerted of them
 /// (`security.alerts`) or can end them (`break_glass.revoke`).
+#[tracing::instrument(skip_all)]
 pub async fn running(system: &System, caller: &Caller) -> Result<Running, Error> {
     let tx = system.store.read().await?;
     let sessions = facts::sessions(&tx, caller.organization).await?;

@@ -17,6 +17,7 @@ const WAITING: usize = 50;
 
 /// The requests for sessions that wait for approval, the oldest first; of the caller alone, if wanted. Every member
 /// may see them.
+#[tracing::instrument(skip_all)]
 pub async fn waiting(system: &System, caller: &Caller, own: bool) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let ids = {
@@ -37,6 +38,7 @@ pub async fn waiting(system: &System, caller: &Caller, own: bool) -> Result<Vec<
 ///
 /// # Errors
 /// [`Error::NotFound`], [`governance::Refusal::SessionOver`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn lapsing(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let ids = {
@@ -69,6 +71,7 @@ async fn still(
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<SessionView, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -114,6 +117,7 @@ pub struct AlertedMember {
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn story(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<Story, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

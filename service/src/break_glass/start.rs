@@ -5,7 +5,7 @@ use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in};
 use crate::store::idempotency::{once, recall, remember};
 use crate::store::{Tx, break_glass, events, facts, requests, tokens};
-use crate::{Caller, Error, Idempotency, System, input};
+use crate::{Caller, Error, Idempotency, OrInternal, System, input};
 use chrono::TimeDelta;
 use governance::break_glass::{Grant, Limits, NewSession};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId, TokenId};
@@ -24,6 +24,7 @@ use std::collections::BTreeSet;
 /// [`Error::Invalid`] with the fields of [`StartBody`]; a missing permission;
 /// [`governance::Refusal::SessionActive`], [`governance::Refusal::SessionPause`],
 /// [`governance::Refusal::ReviewsOwed`], [`governance::Refusal::StepUpRequired`]; violations.
+#[tracing::instrument(skip_all)]
 pub async fn start(
     system: &System,
     caller: &Caller,
@@ -42,8 +43,7 @@ pub async fn start(
         let (new_session, named, reason) = check(&tx, system, caller, body, &facts).await?;
         check_limits(&tx, system, caller, &facts).await?;
         facts.settings.break_glass.check_step_up(caller.confirmed, system.now())?;
-        let json =
-            serde_json::to_value(SessionPayload::of(&new_session, named, &facts.directory)).map_err(Error::internal)?;
+        let json = serde_json::to_value(SessionPayload::of(&new_session, named, &facts.directory)).or_internal()?;
         let new = NewRequest {
             action: Action::BreakGlassInitiate,
             target: Target::ORGANIZATION,

@@ -16,6 +16,7 @@ const BATCH: u64 = 100;
 pub(crate) const FIRST_ZONE: TimeDelta = TimeDelta::hours(14);
 
 /// One round. What goes wrong with one session is logged and leaves the others alone.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let now = system.now();

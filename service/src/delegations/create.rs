@@ -18,6 +18,7 @@ const NOTE_MOST: usize = 200;
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`DelegationBody`]. Tokens never delegate.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,

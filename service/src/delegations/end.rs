@@ -11,6 +11,7 @@ use governance::{Permission, Roster};
 ///
 /// # Errors
 /// [`Error::NotFound`], also for one that has ended; a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     let roster = facts::load_for_change(&tx, caller.organization).await?.roster;

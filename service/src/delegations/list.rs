@@ -15,6 +15,7 @@ use governance::{Member, Permission};
 ///
 /// # Errors
 /// A missing scope.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -27,6 +28,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn of_member(system: &System, caller: &Caller, member: MemberId) -> Result<Vec<DelegationView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -47,6 +49,7 @@ pub struct OwnDelegations {
 }
 
 /// The caller's own delegations, and what the next one can be.
+#[tracing::instrument(skip_all)]
 pub async fn own(system: &System, caller: &Caller) -> Result<OwnDelegations, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

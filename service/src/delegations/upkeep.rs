@@ -32,6 +32,7 @@ impl Due {
 }
 
 /// One round. What goes wrong with one delegation is logged and leaves the others alone.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     let now = system.now();
     let mut due = Vec::new();

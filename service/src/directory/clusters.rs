@@ -17,6 +17,7 @@ use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
 /// The clusters by slug.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -29,6 +30,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, 
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterView, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -39,6 +41,7 @@ pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<Clu
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`ClusterBody`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -78,6 +81,7 @@ pub async fn create(
 /// # Errors
 /// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ClusterBody`], a missing permission,
 /// [`Error::Conflict`] where something would leave a guarded policy.
+#[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
     change(system, caller, id, body, Consent::Implied).await
 }
@@ -86,6 +90,7 @@ pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: Clust
 ///
 /// # Errors
 /// Also [`Error::Unconfirmed`], whose digest is the value for `confirmed`.
+#[tracing::instrument(skip_all)]
 pub async fn update_confirmed(
     system: &System,
     caller: &Caller,
@@ -147,6 +152,7 @@ async fn change(
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] while it hosts environments or is bound, a missing
 /// permission.
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;

@@ -15,6 +15,7 @@ use governance::people::{Member, Roster};
 use governance::wire::directory::MemberView;
 
 /// Returns the duplicates who are still active, by name.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -35,6 +36,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, E
 /// [`Error::NotFound`]; [`Error::Conflict`] for a member who is no duplicate, where the provider deactivated the person, and
 /// where no active owner would be left; a missing permission, [`Error::OwnersOnly`] and [`Error::Unconfirmed`], as for
 /// deactivating and reactivating.
+#[tracing::instrument(skip_all)]
 pub async fn keep(
     system: &System,
     caller: &Caller,
@@ -77,6 +79,7 @@ pub async fn keep(
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Conflict`] for a member who is no duplicate, and while a provider knows both by one address; a
 /// missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn separate(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;

@@ -19,6 +19,7 @@ use governance::wire::directory::{EnvironmentBody, EnvironmentView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
 /// The environments by project and name.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -32,6 +33,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentVie
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -43,6 +45,7 @@ pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`EnvironmentBody`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -84,6 +87,7 @@ pub async fn create(
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`EnvironmentBody`], `project` among
 /// them where it is another one; a missing permission; [`Error::Conflict`] where it would leave a guarded policy.
+#[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -97,6 +101,7 @@ pub async fn update(
 ///
 /// # Errors
 /// Also [`Error::Unconfirmed`], whose digest is the value for `confirmed`.
+#[tracing::instrument(skip_all)]
 pub async fn update_confirmed(
     system: &System,
     caller: &Caller,
@@ -155,6 +160,7 @@ async fn change(
 ///
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] while it is frozen or bound, a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;

@@ -23,6 +23,7 @@ use governance::{Member, Permission, Roster};
 /// [`Error::NotFound`], a missing permission, [`Error::OwnersOnly`]; [`Error::Invalid`] with the fields of
 /// [`ErasureBody`]; [`Error::Conflict`] for a member who is active here or at a provider, one who is erased already, and
 /// where there is no key to sign what replaces the words of events.
+#[tracing::instrument(skip_all)]
 pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &ErasureBody) -> Result<MemberView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::MembersManage).await?;
@@ -86,6 +87,7 @@ async fn erasable(
 ///
 /// # Errors
 /// The database cannot be read or written; [`Error::Conflict`] where there is something to do and no key.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     if erasures::open(&system.store.read().await?).await?.is_empty() {
         return scrub(system).await;

@@ -34,6 +34,7 @@ pub struct Filter {
 ///
 /// # Errors
 /// [`Error::Invalid`] for a cursor that is none.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, q: Option<&str>, seek: &Seek) -> Result<Page<MemberView>, Error> {
     find(system, caller, &Filter { text: q.map(str::to_owned), ..Filter::default() }, seek).await
 }
@@ -42,6 +43,7 @@ pub async fn list(system: &System, caller: &Caller, q: Option<&str>, seek: &Seek
 ///
 /// # Errors
 /// As [`list`].
+#[tracing::instrument(skip_all)]
 pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<MemberView>, Error> {
     let after = seek.place::<MemberId>()?;
     let tx = reading(system, caller).await?;
@@ -67,6 +69,7 @@ pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -81,6 +84,7 @@ pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<Memb
 /// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`MemberBody`]; a missing permission,
 /// also one that a role or a reactivation would grant; [`Error::OwnersOnly`]; [`Error::Conflict`]
 /// where no active owner would be left; [`Error::Unconfirmed`]. What a provider manages can't be changed.
+#[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -149,6 +153,7 @@ pub(super) async fn apply(
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: MemberId) -> Result<Impact, Error> {
     let tx = system.store.read().await?;
     let (before, after) = around_deactivation(&tx, caller, id).await?;
@@ -159,6 +164,7 @@ pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: Member
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn reopened_by_deactivation(
     system: &System,
     caller: &Caller,
@@ -173,6 +179,7 @@ pub async fn reopened_by_deactivation(
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn expired_by_deactivation(
     system: &System,
     caller: &Caller,

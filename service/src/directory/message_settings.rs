@@ -8,11 +8,13 @@ use governance::event::Happening;
 use governance::wire::directory::MessageSettings;
 
 /// Every member can see the settings.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<MessageSettings, Error> {
     message_settings::read(&reading(system, caller).await?, caller.organization).await
 }
 
 /// Needs `organization.manage`.
+#[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, settings: MessageSettings) -> Result<MessageSettings, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

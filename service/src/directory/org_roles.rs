@@ -17,6 +17,7 @@ use governance::{FieldErrors, Permission, names};
 use std::collections::BTreeSet;
 
 /// The org roles by name.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -29,6 +30,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, 
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<OrgRoleView, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -40,6 +42,7 @@ pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<Org
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`OrgRoleBody`]; a missing permission, also each that the
 /// role would carry.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -83,6 +86,7 @@ pub async fn create(
 /// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`OrgRoleBody`]; a missing permission,
 /// also each that the role would newly carry; [`Error::Conflict`] for what is fixed;
 /// [`Error::Unconfirmed`].
+#[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -130,6 +134,7 @@ pub async fn update(
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission, [`Error::Conflict`] for a built-in or held one.
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;

@@ -10,6 +10,7 @@ use governance::wire::directory::{OrganizationBody, OrganizationView};
 use governance::{FieldErrors, Permission, Settings, Superseding};
 
 /// The organization of the caller.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, Error> {
     let tx = reading(system, caller).await?;
     organizations::show(&tx, caller.organization).await
@@ -20,6 +21,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, 
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`OrganizationBody`], a missing permission;
 /// [`Error::Conflict`] where another time zone would change a guarded policy.
+#[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) -> Result<OrganizationView, Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);

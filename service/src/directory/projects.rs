@@ -13,6 +13,7 @@ use governance::wire::directory::{ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
 
 /// The projects by slug, with their environments.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -25,6 +26,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, 
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
     let tx = reading(system, caller).await?;
     let directory = facts::directory(&tx, caller.organization).await?;
@@ -36,6 +38,7 @@ pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<Pro
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`ProjectBody`], a missing permission, [`Error::Conflict`] where its name would lead
 /// out of a guarded policy.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -70,6 +73,7 @@ pub async fn create(
 /// # Errors
 /// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ProjectBody`], a missing permission, [`Error::Conflict`] where
 /// a new name would lead out of a guarded policy.
+#[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;

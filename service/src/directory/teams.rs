@@ -16,6 +16,7 @@ use governance::{FieldError, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
 /// The teams by name, with their members.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -39,6 +40,7 @@ pub struct TeamSummary {
 }
 
 /// The teams by name, each with a few of its members. Unlike [`list`], it takes no longer for large teams.
+#[tracing::instrument(skip_all)]
 pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSummary>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -57,6 +59,7 @@ pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSumma
 }
 
 /// The teams by name, to choose from. Quicker than [`list`], which names their members.
+#[tracing::instrument(skip_all)]
 pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -67,6 +70,7 @@ pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: TeamId) -> Result<TeamView, Error> {
     let tx = reading(system, caller).await?;
     let roster = facts::roster(&tx, caller.organization).await?;
@@ -77,6 +81,7 @@ pub async fn show(system: &System, caller: &Caller, id: TeamId) -> Result<TeamVi
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`TeamBody`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,
@@ -157,6 +162,7 @@ async fn add(
 /// # Errors
 /// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`TeamBody`], a missing permission,
 /// [`Error::Unconfirmed`].
+#[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
     caller: &Caller,
@@ -199,6 +205,7 @@ pub async fn update(
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission, [`Error::Unconfirmed`].
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Option<Digest>) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::MembersManage).await?;

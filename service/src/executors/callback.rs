@@ -13,6 +13,7 @@ use governance::{Refusal, Timestamp};
 /// # Errors
 /// [`Error::NotFound`] for a secret that is none, [`Refusal::CallbackSpent`] after
 /// the result, and after the time limit.
+#[tracing::instrument(skip_all)]
 pub async fn report(system: &System, secret: &str, body: &CallbackBody) -> Result<CallbackTaken, Error> {
     let detail = storable(body.detail.trim(), Keep::BothEnds);
     let hash = crate::secret::fingerprint(secret);

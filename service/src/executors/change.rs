@@ -17,6 +17,7 @@ use messages::outgoing::ExecutorSettings;
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`ExecutorChange`], [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn change(
     system: &System,
     caller: &Caller,

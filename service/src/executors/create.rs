@@ -17,6 +17,7 @@ use messages::outgoing::ExecutorSettings;
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`ExecutorBody`]; a missing permission; [`Error::Conflict`] where the
 /// key made one before, since its secret can't be shown again.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,

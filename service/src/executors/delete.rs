@@ -12,6 +12,7 @@ use governance::ids::ExecutorId;
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: ExecutorId) -> Result<(), Error> {
     let (tx, directory) = writing(system, caller).await?;
     let executor = store::lock(&tx, caller.organization, id).await?;

@@ -11,6 +11,7 @@ use governance::wire::executors::{ExecutionRow, ExecutorView};
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>, Error> {
     let (tx, directory) = reading(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
@@ -21,6 +22,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>,
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn of(system: &System, caller: &Caller, place: Place) -> Result<Option<ExecutorView>, Error> {
     let (tx, directory) = reading(system, caller).await?;
     let all = executors::list(&tx, caller.organization).await?;
@@ -32,6 +34,7 @@ pub async fn of(system: &System, caller: &Caller, place: Place) -> Result<Option
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ExecutorId) -> Result<ExecutorView, Error> {
     let (tx, directory) = reading(system, caller).await?;
     Ok(view(system, executors::show(&tx, caller.organization, id).await?, &directory))
@@ -41,6 +44,7 @@ pub async fn show(system: &System, caller: &Caller, id: ExecutorId) -> Result<Ex
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn executions(
     system: &System,
     caller: &Caller,

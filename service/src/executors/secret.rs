@@ -12,6 +12,7 @@ use messages::webhooks::{RotateBody, SecretRotated};
 ///
 /// # Errors
 /// [`Error::Invalid`] with `keepPreviousHours`, [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn rotate(
     system: &System,
     caller: &Caller,

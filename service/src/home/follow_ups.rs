@@ -20,6 +20,7 @@ pub struct OwnFollowUp {
 }
 
 /// What the caller still has to do, the earliest due first.
+#[tracing::instrument(skip_all)]
 pub async fn follow_ups(system: &System, caller: &Caller) -> Result<Vec<OwnFollowUp>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -21,6 +21,7 @@ pub struct SetUp {
 const NEEDED: [Permission; 3] = [Permission::ResourcesManage, Permission::PoliciesManage, Permission::MembersManage];
 
 /// What is there, for members who can add the rest; `None` once people approved a request.
+#[tracing::instrument(skip_all)]
 pub async fn set_up(system: &System, caller: &Caller) -> Result<Option<SetUp>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -13,6 +13,7 @@ const MOST: u64 = 10;
 
 /// The requests that failed or expired since an instant, the last one first. Reads the newest such events alone, along
 /// the index of their kinds.
+#[tracing::instrument(skip_all)]
 pub async fn troubles(system: &System, caller: &Caller, since: Timestamp) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let mut ids: Vec<RequestId> = Vec::new();

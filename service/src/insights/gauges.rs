@@ -16,6 +16,7 @@ pub struct Gauges {
 }
 
 /// The figures of every organization, for the server's own administrator.
+#[tracing::instrument(skip_all)]
 pub async fn gauges(system: &System) -> Result<Vec<Gauges>, Error> {
     let tx = system.store.read().await?;
     let now = system.now();

@@ -42,6 +42,7 @@ const BEHIND: i64 = 1_000;
 ///
 /// # Errors
 /// A missing permission; [`Error::Invalid`] for a day that is still to come.
+#[tracing::instrument(skip_all)]
 pub async fn show(
     system: &System,
     caller: &Caller,

@@ -34,6 +34,7 @@ pub struct Recent {
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn recent(system: &System, caller: &Caller) -> Result<Recent, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;

@@ -58,6 +58,7 @@ pub struct RequestFilter {
 ///
 /// # Errors
 /// A missing permission; [`Error::Invalid`] for days that are none, or a cursor.
+#[tracing::instrument(skip_all)]
 pub async fn requests(
     system: &System,
     caller: &Caller,
@@ -105,6 +106,7 @@ pub async fn requests(
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn named_part(system: &System, caller: &Caller, part: Part) -> Result<NamedPart, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::AuditRead).await?;

@@ -34,6 +34,7 @@ pub struct Table {
 ///
 /// # Errors
 /// As [`super::show`].
+#[tracing::instrument(skip_all)]
 pub async fn table(system: &System, caller: &Caller, period: Period, until: Option<NaiveDate>) -> Result<Table, Error> {
     let view = super::show(system, caller, period, until).await?;
     let slug = organizations::reference(&system.store.read().await?, caller.organization).await?.slug;

@@ -16,6 +16,7 @@ const PIECES: usize = 50;
 
 /// One round. Gives whether there is nothing left to count. What goes wrong with one organization is logged and leaves the
 /// others alone.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<bool, Error> {
     for _ in 0..PIECES {
         let pieces = counting::next(&system.store.read().await?, EVENTS).await?;

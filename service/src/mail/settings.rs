@@ -52,6 +52,7 @@ async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn overview(system: &System, caller: &Caller) -> Result<Overview, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -80,6 +81,7 @@ pub async fn overview(system: &System, caller: &Caller) -> Result<Overview, Erro
 ///
 /// # Errors
 /// [`Error::TokenForbidden`], [`Error::Conflict`] where no mail server is configured, a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
     caller.in_person(t!(errors.get_emails))?;
     let tx = writing(system, caller).await?;
@@ -92,6 +94,7 @@ pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
 /// # Errors
 /// [`Error::NotFound`] for one that was not given up, or is another organization's; [`Error::Conflict`] where no mail
 /// server is configured; a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn retry(system: &System, caller: &Caller, one: Option<Uuid>) -> Result<u64, Error> {
     let tx = writing(system, caller).await?;
     let retried = mails::retry(&tx, caller.organization, one, system.now()).await?;

@@ -17,6 +17,7 @@ const MOST: usize = 500;
 ///
 /// # Errors
 /// [`Error::TokenForbidden`]; [`Error::Invalid`] for a cursor that is none.
+#[tracing::instrument(skip_all)]
 pub async fn list_alerts(
     system: &System,
     caller: &Caller,
@@ -37,6 +38,7 @@ pub async fn list_alerts(
 ///
 /// # Errors
 /// [`Error::TokenForbidden`]; [`Error::Invalid`] where the body names none, or both some and all.
+#[tracing::instrument(skip_all)]
 pub async fn read_alerts(system: &System, caller: &Caller, body: &AlertsReadBody) -> Result<Unread, Error> {
     own(caller)?;
     let which = match (&body.events[..], body.until) {
@@ -60,6 +62,7 @@ pub async fn read_alerts(system: &System, caller: &Caller, body: &AlertsReadBody
 ///
 /// # Errors
 /// [`Error::TokenForbidden`].
+#[tracing::instrument(skip_all)]
 pub async fn open_session(
     system: &System,
     caller: &Caller,

@@ -14,6 +14,7 @@ const MEMBERS: usize = 500;
 
 /// One round. Gives for how many requests somebody was notified. What goes wrong with one is logged and leaves the others
 /// alone.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let waiting = due(&system.store.read().await?, REQUESTS).await?;
     let mut done = 0;

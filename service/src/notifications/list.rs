@@ -12,6 +12,7 @@ use governance::wire::notifications::{AlertView, NotificationView};
 ///
 /// # Errors
 /// [`Error::TokenForbidden`]; [`Error::Invalid`] for a cursor that is none.
+#[tracing::instrument(skip_all)]
 pub async fn list(
     system: &System,
     caller: &Caller,
@@ -31,6 +32,7 @@ pub async fn list(
 ///
 /// # Errors
 /// [`Error::TokenForbidden`].
+#[tracing::instrument(skip_all)]
 pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     own(caller)?;
     let tx = system.store.read().await?;
@@ -65,6 +67,7 @@ const ALERTING: u64 = 3;
 ///
 /// # Errors
 /// [`Error::TokenForbidden`].
+#[tracing::instrument(skip_all)]
 pub async fn bell(system: &System, caller: &Caller) -> Result<Bell, Error> {
     own(caller)?;
     let tx = system.store.read().await?;

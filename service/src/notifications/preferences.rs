@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 ///
 /// # Errors
 /// [`Error::TokenForbidden`].
+#[tracing::instrument(skip_all)]
 pub async fn preferences(system: &System, caller: &Caller) -> Result<NotificationPreferences, Error> {
     own(caller)?;
     let tx = system.store.read().await?;
@@ -33,6 +34,7 @@ pub async fn preferences(system: &System, caller: &Caller) -> Result<Notificatio
 ///
 /// # Errors
 /// [`Error::TokenForbidden`]; [`Error::Invalid`] with the fields of `quietHours`.
+#[tracing::instrument(skip_all)]
 pub async fn set_preferences(
     system: &System,
     caller: &Caller,

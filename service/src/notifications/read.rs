@@ -14,6 +14,7 @@ const MOST: usize = 500;
 ///
 /// # Errors
 /// [`Error::TokenForbidden`]; [`Error::Invalid`] where the body names none, or both some and all.
+#[tracing::instrument(skip_all)]
 pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Result<Unread, Error> {
     own(caller)?;
     match (body.all, body.ids.as_slice()) {
@@ -39,6 +40,7 @@ pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Res
 ///
 /// # Errors
 /// [`Error::TokenForbidden`].
+#[tracing::instrument(skip_all)]
 pub async fn open_request(system: &System, caller: &Caller, request: RequestId) -> Result<(), Error> {
     own(caller)?;
     let any = store::any_unread_of(&system.store.read().await?, caller, request).await?;

@@ -26,6 +26,7 @@ const KEPT: TimeDelta = TimeDelta::days(90);
 
 /// One round. Gives for how many requests somebody was told something, or left alone. What goes
 /// wrong with one request is logged and leaves the others alone.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let organizations = store::organizations(&system.store.read().await?).await?;
     let mut changed = 0;

@@ -1,8 +1,8 @@
 //! Analysis off the threads that serve requests: few at a time, and what was found is remembered.
 
-use crate::Error;
 use crate::blocking::blocking;
 use crate::store::cache::{OrgCache, lock};
+use crate::{Error, OrInternal};
 use chrono::NaiveDate;
 use governance::analysis::PolicyFinding;
 use governance::ids::OrganizationId;
@@ -41,7 +41,7 @@ impl Default for Analyses {
 impl Analyses {
     /// Runs an analysis when its turn comes.
     pub(crate) async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
-        let permit = self.permits.clone().acquire_owned().await.map_err(Error::internal)?;
+        let permit = self.permits.clone().acquire_owned().await.or_internal()?;
         let work = move || {
             // Kept by the work itself, which goes on when nobody waits for it any more.
             let _permit = permit;

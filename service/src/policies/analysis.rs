@@ -10,6 +10,7 @@ use governance::{Facts, Permission, Policy};
 
 /// What analysis finds wrong with the live policies, in the order of their names. Every member may
 /// see it.
+#[tracing::instrument(skip_all)]
 pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFinding>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -24,6 +25,7 @@ pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFind
 ///
 /// # Errors
 /// [`Error::Invalid`] with every field that could not be saved.
+#[tracing::instrument(skip_all)]
 pub async fn findings_of_new(system: &System, caller: &Caller, body: &PolicyBody) -> Result<Vec<PolicyFinding>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;

@@ -13,6 +13,7 @@ use governance::wire::policies::Gated;
 ///
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Conflict`] where it is archived already; violations.
+#[tracing::instrument(skip_all)]
 pub async fn archive(system: &System, caller: &Caller, id: TemplateId, reason: &str) -> Result<Gated, Error> {
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;

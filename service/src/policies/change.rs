@@ -9,7 +9,7 @@ use crate::requests::execute::RequestAndFacts;
 use crate::requests::open::{NewRequest, open_in};
 use crate::store::idempotency::{recall, remember};
 use crate::store::{Tx, actions, events, facts, policies};
-use crate::{Caller, Error, Idempotency, System};
+use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::changes::{Applied, Obstacle, Step};
 use governance::event::{Actor, Event};
 use governance::ids::{BreakGlassSessionId, OrganizationId, RequestId};
@@ -108,8 +108,8 @@ fn policy_update(
     facts: &Facts,
 ) -> Result<NewRequest, Error> {
     let target = Target::around(&touches);
-    let json = serde_json::to_value(set).map_err(Error::internal)?;
-    let before = set.before(facts).map(serde_json::to_value).transpose().map_err(Error::internal)?;
+    let json = serde_json::to_value(set).or_internal()?;
+    let before = set.before(facts).map(serde_json::to_value).transpose().or_internal()?;
     Ok(NewRequest {
         action: Action::EnvironmentPolicyUpdate,
         target,

@@ -15,6 +15,7 @@ use governance::wire::policies::PolicyView;
 ///
 /// # Errors
 /// [`Error::Invalid`] with every field that cannot be accepted.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,

@@ -28,6 +28,7 @@ pub struct NewPolicy {
 ///
 /// # Errors
 /// As [`super::create`] and [`bindings::bind`]; [`Error::Conflict`] where the key created one before.
+#[tracing::instrument(skip_all)]
 pub async fn create_bound(
     system: &System,
     caller: &Caller,

@@ -31,6 +31,7 @@ pub struct ApplyOptions {
 }
 
 /// All live policies, bindings and own actions as a file. Every member may see them.
+#[tracing::instrument(skip_all)]
 pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Error> {
     // Who may change them is shown them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
@@ -43,6 +44,7 @@ pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Erro
 ///
 /// # Errors
 /// [`Error::Invalid`] with every field that cannot be accepted, as `policies[2].quorum.requiredTeamIds`.
+#[tracing::instrument(skip_all)]
 pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result<Plan, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
@@ -79,6 +81,7 @@ async fn schema_faults(system: &System, file: &PolicyFile) -> Result<FieldErrors
 /// [`Error::Invalid`] with every field that cannot be accepted; [`Error::Conflict`] where policies
 /// would be archived without `prune`, or the state is not the expected one; [`Error::Unconfirmed`] where it would lock
 /// somebody out; violations.
+#[tracing::instrument(skip_all)]
 pub async fn apply(
     system: &System,
     caller: &Caller,

@@ -2,7 +2,7 @@
 
 use crate::store::cache::open_requests::look;
 use crate::store::{facts, policies};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use governance::Facts;
 use governance::ids::{RequestId, TemplateId};
 use governance::policy::Change;
@@ -24,6 +24,7 @@ pub struct PendingChange {
 /// The changes of policies that wait for approval, the oldest request first. Every member may see them.
 ///
 /// Only pending requests are looked at, so what was decided costs nothing.
+#[tracing::instrument(skip_all)]
 pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChange>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -41,7 +42,7 @@ pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChan
     let mut pending = Vec::new();
     for (request, set) in policies::asked_changes(&tx, waiting.keys().copied()).await? {
         let number = waiting.get(&request).copied().unwrap_or_default();
-        let number = u64::try_from(number).map_err(Error::internal)?;
+        let number = u64::try_from(number).or_internal()?;
         let changes = set.changes.iter().filter_map(|change| in_words(change, &facts));
         pending.extend(changes.map(|(policy, says)| PendingChange { policy, request, number, says }));
     }

@@ -15,6 +15,7 @@ use governance::wire::accounts::OrganizationRef;
 ///
 /// # Errors
 /// [`Error::Conflict`] where no single organization is meant.
+#[tracing::instrument(skip_all)]
 pub async fn locking(system: &System, organization: Option<&str>) -> Result<Vec<PolicyImpact>, Error> {
     let tx = system.store.read().await?;
     let facts = facts::load(&tx, meant(&tx, organization).await?).await?;
@@ -26,6 +27,7 @@ pub async fn locking(system: &System, organization: Option<&str>) -> Result<Vec<
 ///
 /// # Errors
 /// [`Error::Conflict`] where no single organization or policy is meant.
+#[tracing::instrument(skip_all)]
 pub async fn release(system: &System, organization: Option<&str>, policy: &str) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
     let organization = meant(&tx, organization).await?;

@@ -15,6 +15,7 @@ use governance::policy::{Change, PolicyBody};
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Invalid`] where it names somebody or something that is not there any
 /// more; as [`super::save`].
+#[tracing::instrument(skip_all)]
 pub async fn restore(
     system: &System,
     caller: &Caller,

@@ -29,6 +29,7 @@ pub struct Saved {
 /// [`Error::Invalid`] with every field that cannot be accepted; [`Error::Conflict`] where the
 /// policy is archived or somebody else saved a version meanwhile; [`Error::Unconfirmed`] where it would lock somebody
 /// out; violations.
+#[tracing::instrument(skip_all)]
 pub async fn save(system: &System, caller: &Caller, id: TemplateId, body: &VersionBody) -> Result<Saved, Error> {
     save_and_bind(system, caller, id, body, None).await
 }
@@ -37,6 +38,7 @@ pub async fn save(system: &System, caller: &Caller, id: TemplateId, body: &Versi
 ///
 /// # Errors
 /// As [`save`] and [`bindings::bind`].
+#[tracing::instrument(skip_all)]
 pub async fn save_and_bind(
     system: &System,
     caller: &Caller,

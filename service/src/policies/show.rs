@@ -11,6 +11,7 @@ use governance::wire::policies::PolicyView;
 use governance::wire::{Page, Ref};
 
 /// Policies by name: the live ones, or the archived ones. Every member may see them.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek) -> Result<Page<PolicyView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let after = seek.place::<TemplateId>()?;
@@ -28,6 +29,7 @@ pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek)
 }
 
 /// The names of the live policies, in their order.
+#[tracing::instrument(skip_all)]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -40,6 +42,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -52,6 +55,7 @@ pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<Po
 ///
 /// # Errors
 /// [`Error::Unauthenticated`].
+#[tracing::instrument(skip_all)]
 pub async fn not_covering(system: &System, caller: &Caller, environment: &str) -> Result<Vec<String>, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

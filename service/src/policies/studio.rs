@@ -13,6 +13,7 @@ use governance::wire::studio::{StudioFacts, draft};
 ///
 /// # Errors
 /// Without the permission.
+#[tracing::instrument(skip_all)]
 pub async fn studio(system: &System, caller: &Caller) -> Result<StudioFacts, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
@@ -24,6 +25,7 @@ pub async fn studio(system: &System, caller: &Caller) -> Result<StudioFacts, Err
 ///
 /// # Errors
 /// Without the permission.
+#[tracing::instrument(skip_all)]
 pub async fn preview(
     system: &System,
     caller: &Caller,
@@ -42,6 +44,7 @@ pub async fn preview(
 ///
 /// # Errors
 /// [`Error::Invalid`] with every field that could not be saved.
+#[tracing::instrument(skip_all)]
 pub async fn check(system: &System, caller: &Caller, body: &PolicyBody) -> Result<(), Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;

@@ -20,6 +20,7 @@ use governance::{Facts, Permission};
 ///
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Invalid`] for a cursor that is none.
+#[tracing::instrument(skip_all)]
 pub async fn versions(
     system: &System,
     caller: &Caller,
@@ -41,6 +42,7 @@ pub async fn versions(
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn version(system: &System, caller: &Caller, id: TemplateId, number: u32) -> Result<VersionView, Error> {
     let (tx, _) = reading(system, caller, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
@@ -55,6 +57,7 @@ pub async fn version(system: &System, caller: &Caller, id: TemplateId, number: u
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn compare(
     system: &System,
     caller: &Caller,
@@ -76,6 +79,7 @@ pub async fn compare(
 ///
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Invalid`] with every field that could not be saved.
+#[tracing::instrument(skip_all)]
 pub async fn compare_draft(
     system: &System,
     caller: &Caller,

@@ -11,6 +11,7 @@ use governance::wire::requests::RequestView;
 ///
 /// # Errors
 /// [`Error::Conflict`] where no newer request stands in its way; a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn allow_older(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;
     act(system, caller, id, |request, facts| {

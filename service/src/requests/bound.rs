@@ -10,6 +10,7 @@ use governance::wire::directory::TokenScope;
 ///
 /// # Errors
 /// Request not found.
+#[tracing::instrument(skip_all)]
 pub async fn bound_inputs(system: &System, caller: &Caller, id: RequestId) -> Result<BoundInputs, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

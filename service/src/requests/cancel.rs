@@ -10,6 +10,7 @@ use governance::wire::requests::{RequestView, check_text};
 ///
 /// # Errors
 /// Request not found, a missing permission, [`governance::Refusal::Closed`].
+#[tracing::instrument(skip_all)]
 pub async fn cancel(system: &System, caller: &Caller, id: RequestId, comment: &str) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;
     let comment = check_text("comment", comment)?;

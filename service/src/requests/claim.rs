@@ -18,6 +18,7 @@ use governance::{Executor, Refusal};
 /// # Errors
 /// Not approved, already claimed, [`Refusal::ExecutorInCharge`], or [`Refusal::Violations`] with all that stands in the way; a
 /// refusal for violations is recorded.
+#[tracing::instrument(skip_all)]
 pub async fn claim(
     system: &System,
     caller: &Caller,

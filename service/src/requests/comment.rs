@@ -9,6 +9,7 @@ use governance::wire::requests::{RequestView, check_text};
 ///
 /// # Errors
 /// [`Error::Invalid`] for an empty comment; request not found. Tokens do not comment.
+#[tracing::instrument(skip_all)]
 pub async fn comment(
     system: &System,
     caller: &Caller,

@@ -20,6 +20,7 @@ pub struct Counts {
 }
 
 /// How many requests wait.
+#[tracing::instrument(skip_all)]
 pub async fn counts(system: &System, caller: &Caller) -> Result<Counts, Error> {
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;

@@ -11,6 +11,7 @@ use governance::{StateName, Violation};
 ///
 /// # Errors
 /// Request not found.
+#[tracing::instrument(skip_all)]
 pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<GateAnswer, Error> {
     may_follow(caller)?;
     let tx = system.store.read().await?;

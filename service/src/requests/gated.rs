@@ -18,6 +18,7 @@ use std::collections::BTreeSet;
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] when it is frozen already, a missing permission,
 /// violations.
+#[tracing::instrument(skip_all)]
 pub async fn freeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
     on_environment(system, caller, id, Action::EnvironmentFreeze, reason).await
 }
@@ -26,6 +27,7 @@ pub async fn freeze(system: &System, caller: &Caller, id: EnvironmentId, reason:
 ///
 /// # Errors
 /// As [`freeze`], with [`Error::Conflict`] when it is not frozen.
+#[tracing::instrument(skip_all)]
 pub async fn unfreeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
     on_environment(system, caller, id, Action::EnvironmentUnfreeze, reason).await
 }
@@ -57,6 +59,7 @@ async fn on_environment(
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] while an environment of it is frozen, a missing
 /// permission, violations.
+#[tracing::instrument(skip_all)]
 pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, reason: &str) -> Result<Gated, Error> {
     gated(system, caller, Action::ProjectDelete, reason, |facts| {
         let project = facts.directory.project(id).ok_or(Error::NotFound(t!(errors.project)))?;

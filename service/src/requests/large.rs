@@ -12,6 +12,7 @@ const LARGE: i64 = 256 * 1024;
 ///
 /// # Errors
 /// Only internal ones, and where the caller cannot read requests.
+#[tracing::instrument(skip_all)]
 pub async fn has_large_payload(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -31,6 +31,7 @@ pub struct Line {
 ///
 /// # Errors
 /// [`Error::Invalid`] for a cursor that is none, or of another order.
+#[tracing::instrument(skip_all)]
 pub async fn lines(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<Line>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

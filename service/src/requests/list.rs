@@ -17,6 +17,7 @@ use std::collections::BTreeMap;
 ///
 /// # Errors
 /// [`Error::Invalid`] for a cursor that is none, or of another order.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<RequestView>, Error> {
     list_as(system, caller, filter, seek, view_for(caller)).await
 }
@@ -25,6 +26,7 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
 ///
 /// # Errors
 /// As [`list`].
+#[tracing::instrument(skip_all)]
 pub async fn list_with_counts(
     system: &System,
     caller: &Caller,

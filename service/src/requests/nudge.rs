@@ -13,6 +13,7 @@ use governance::wire::requests::RequestView;
 /// # Errors
 /// Request not found, a missing permission, [`governance::Refusal::Closed`], and that it is not stale,
 /// was nudged lately, or that nobody can finish it. Tokens do not nudge.
+#[tracing::instrument(skip_all)]
 pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.in_person(t!(errors.nudge))?;
     let tx = system.store.read().await?;

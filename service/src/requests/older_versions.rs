@@ -11,6 +11,7 @@ use governance::wire::directory::TokenScope;
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn on_older_versions(system: &System, caller: &Caller, policy: TemplateId) -> Result<u64, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

@@ -8,7 +8,7 @@ use super::trigger::Trigger;
 use super::view::ViewContext;
 use crate::store::idempotency::{once, recall, remember};
 use crate::store::{Tx, bound_inputs, events, executors, facts, requests};
-use crate::{Caller, Error, Idempotency, System};
+use crate::{Caller, Error, Idempotency, OrInternal, System};
 use governance::ids::RequestId;
 use governance::payload::{self, BoundInputs, Payload};
 use governance::request::{Request, RequestInput};
@@ -30,6 +30,7 @@ pub struct Opened {
 /// # Errors
 /// [`Error::Invalid`] for malformed input, [`governance::Refusal::Violations`] for governance
 /// checks, [`Error::Conflict`] for a key that was used for something else.
+#[tracing::instrument(skip_all)]
 pub async fn open(
     system: &System,
     caller: &Caller,
@@ -43,6 +44,7 @@ pub async fn open(
 ///
 /// # Errors
 /// As [`open`].
+#[tracing::instrument(skip_all)]
 pub async fn open_bound(
     system: &System,
     caller: &Caller,
@@ -214,7 +216,7 @@ pub(crate) async fn open_in(
         Trigger::find(caller, new.triggered_by.as_deref(), &facts.roster)?;
     let input = RequestInput {
         id: system.new_id(),
-        number: u64::try_from(number).map_err(Error::internal)?,
+        number: u64::try_from(number).or_internal()?,
         action: new.action,
         target: new.target,
         touches: new.touches,

@@ -11,6 +11,7 @@ use governance::wire::requests::RequestView;
 /// # Errors
 /// Request not found; a missing permission; [`governance::Refusal::NothingNewer`]; a request that is
 /// no longer pending; violations.
+#[tracing::instrument(skip_all)]
 pub async fn reevaluate(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     let read = system.store.read().await?;
     read.authorize(caller, Permission::PoliciesManage).await?;

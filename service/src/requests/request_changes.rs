@@ -9,6 +9,7 @@ use governance::wire::requests::{RequestView, check_text};
 ///
 /// # Errors
 /// [`Error::Invalid`] for an empty comment; request not found, not an eligible approver, closed. Tokens do not comment.
+#[tracing::instrument(skip_all)]
 pub async fn request_changes(
     system: &System,
     caller: &Caller,

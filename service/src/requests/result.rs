@@ -16,6 +16,7 @@ use governance::{Permission, Refusal};
 /// # Errors
 /// [`Refusal::ClaimNotFound`], [`Refusal::Closed`] for a second report, [`Refusal::ExecutorInCharge`], a missing
 /// permission.
+#[tracing::instrument(skip_all)]
 pub async fn report(system: &System, caller: &Caller, id: RequestId, body: ResultBody) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;
     let detail = storable(body.detail.trim(), Keep::BothEnds);

@@ -15,6 +15,7 @@ use governance::{Executor, StateName};
 ///
 /// # Errors
 /// [`Error::Conflict`] where it is not approved, in no executor's hands, or on its way already; a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;
     let tx = system.store.write_as(caller).await?;

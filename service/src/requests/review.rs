@@ -14,6 +14,7 @@ use governance::wire::requests::{RequestView, ReviewBody, check_text};
 /// [`Error::Invalid`] with the field `onBehalfOf`; request not found, not an eligible approver, already reviewed, closed;
 /// [`governance::Refusal::Superseded`] for an approval that does not name the newer request;
 /// [`governance::Refusal::StepUpRequired`] for one that a policy requires to be confirmed. Tokens never review.
+#[tracing::instrument(skip_all)]
 pub async fn review(system: &System, caller: &Caller, id: RequestId, body: ReviewBody) -> Result<RequestView, Error> {
     caller.in_person(t!(errors.review_requests))?;
     let comment = check_text("comment", &body.comment)?;
@@ -42,6 +43,7 @@ fn name(request: &Request, by: MemberId, wanted: Option<&str>, roster: &Roster) 
 ///
 /// # Errors
 /// [`governance::Refusal::NothingToRetract`], [`governance::Refusal::Closed`]. Tokens never review.
+#[tracing::instrument(skip_all)]
 pub async fn retract(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.in_person(t!(errors.review_requests))?;
     act(system, caller, id, |request, _| Ok(request.retract(caller.member, system.now())?)).await

@@ -12,10 +12,13 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestRef, RequestView, ReviewBody, check_text};
 use std::collections::BTreeSet;
 
+type BulkReviewResult = (RequestRef, Result<RequestView, Error>);
+
 /// Requests as the caller sees them, in the order of `ids`, each once: what is to be decided together.
 ///
 /// # Errors
 /// Request not found, for any of them; [`Error::Invalid`] for more than [`TOGETHER_MOST`].
+#[tracing::instrument(skip_all)]
 pub async fn show_many(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -27,6 +30,7 @@ pub async fn show_many(system: &System, caller: &Caller, ids: &[RequestId]) -> R
 ///
 /// # Errors
 /// Request not found.
+#[tracing::instrument(skip_all)]
 pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -62,12 +66,13 @@ async fn show_in(
 /// # Errors
 /// Nothing was reviewed: a token (they never review), a request that is not found, [`Error::Invalid`] where the
 /// comment is too long or the requests may not be decided together ([`check_together`]).
+#[tracing::instrument(skip_all)]
 pub async fn review_many(
     system: &System,
     caller: &Caller,
     ids: &[RequestId],
     body: &ReviewBody,
-) -> Result<Vec<(RequestRef, Result<RequestView, Error>)>, Error> {
+) -> Result<Vec<BulkReviewResult>, Error> {
     caller.in_person(t!(errors.review_requests))?;
     check_text("comment", &body.comment)?;
     let mut chosen: Vec<Request> = Vec::new();

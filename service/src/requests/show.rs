@@ -65,6 +65,7 @@ pub struct Earlier {
 ///
 /// # Errors
 /// Request not found.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     may_follow(caller)?;
     let tx = system.store.read().await?;
@@ -85,6 +86,7 @@ pub(super) fn may_follow(caller: &Caller) -> Result<(), Error> {
 ///
 /// # Errors
 /// Request not found.
+#[tracing::instrument(skip_all)]
 pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<Detail, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -134,6 +136,7 @@ async fn earlier(tx: &Tx, caller: &Caller, request: &Request, now: Timestamp) ->
 ///
 /// # Errors
 /// Request not found.
+#[tracing::instrument(skip_all)]
 pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<(u64, Option<Payload>), Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -183,6 +186,7 @@ pub struct PreviewPolicy {
 ///
 /// # Errors
 /// [`Error::Invalid`] for an action and target that do not fit.
+#[tracing::instrument(skip_all)]
 pub async fn preview(
     system: &System,
     caller: &Caller,

@@ -19,6 +19,7 @@ const IN_MEMORY: usize = 200;
 /// sets approved ones back whose quorum no longer does, so that people can approve them again. Sends the reminders that
 /// are due, and brings notifications up to date. Gives how many requests changed. What goes wrong with one request is
 /// logged and leaves the others alone.
+#[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let (due, outdated) = {
         let (tx, now) = (system.store.read().await?, system.now());

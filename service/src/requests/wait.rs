@@ -25,6 +25,7 @@ pub struct KnownState {
 ///
 /// # Errors
 /// Request not found; the token was revoked meanwhile.
+#[tracing::instrument(skip_all)]
 pub async fn wait(
     system: &System,
     caller: &Caller,

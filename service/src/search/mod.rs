@@ -46,6 +46,7 @@ const TEXT_MOST: usize = 200;
 
 /// Everything that has all words of a text: requests in their action, target, reason and requester, all else in its names. Every
 /// member sees what it finds.
+#[tracing::instrument(skip_all)]
 pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Found, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let words = Words::of(text);

@@ -14,6 +14,7 @@ use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView}
 ///
 /// # Errors
 /// [`Error::NotFound`]; as [`super::create`].
+#[tracing::instrument(skip_all)]
 pub async fn change(
     system: &System,
     caller: &Caller,

@@ -11,6 +11,7 @@ use governance::wire::service_accounts::CodeHostIdView;
 use uuid::Uuid;
 
 /// Returns all stored ids: owners first, then by name.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView>, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
@@ -23,6 +24,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHostIdView, Error> {
     let (tx, roster) = writing(system, caller).await?;
     let old = store::delete(&tx, caller.organization, id).await?;

@@ -12,6 +12,7 @@ use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView}
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`ServiceAccountBody`]; a missing permission, also one that a scope carries.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,

@@ -27,6 +27,7 @@ pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
 }
 
 /// Whether a service account trusts ID tokens of an issuer. Nothing is fetched from any other.
+#[tracing::instrument(skip_all)]
 pub async fn trusts(system: &System, issuer: &str) -> Result<bool, Error> {
     let tx = system.store.read().await?;
     let all = tokens::of_pipelines(&tx).await?;
@@ -48,6 +49,7 @@ pub struct Wanted<'a> {
 /// # Errors
 /// [`Error::IdToken`] where none trusts it, a name in it has another id, or the ID token was taken before; [`Error::Invalid`] with the field
 /// `organization` or `serviceAccount` where several do.
+#[tracing::instrument(skip_all)]
 pub async fn sign_in(
     system: &System,
     claims: &JobClaims,

@@ -13,6 +13,7 @@ use governance::wire::service_accounts::ServiceAccountView;
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ServiceAccountView>, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
@@ -26,6 +27,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ServiceAccount
 ///
 /// # Errors
 /// A missing scope.
+#[tracing::instrument(skip_all)]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -40,6 +42,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<ServiceAccountView, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;

@@ -23,6 +23,7 @@ use messages::outgoing::Endpoint;
 /// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`AccountTokenBody`]; a missing permission, also one that a
 /// scope carries; [`Error::Conflict`] where the service account is inactive, or the key issued one before, since its
 /// secret can't be shown again.
+#[tracing::instrument(skip_all)]
 pub async fn issue(
     system: &System,
     caller: &Caller,
@@ -59,6 +60,7 @@ pub async fn issue(
 ///
 /// # Errors
 /// As [`issue`], with the fields of [`NewPipelineBody`].
+#[tracing::instrument(skip_all)]
 pub async fn trust_pipeline(
     system: &System,
     caller: &Caller,
@@ -94,6 +96,7 @@ pub async fn trust_pipeline(
 }
 
 /// As [`trust_pipeline`], for the jobs of all events.
+#[tracing::instrument(skip_all)]
 pub async fn trust(
     system: &System,
     caller: &Caller,

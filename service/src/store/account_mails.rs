@@ -4,7 +4,7 @@
 //! Nothing here is secret: a link gets its secret when its mail is written.
 
 use super::{Tx, entities::account_mails, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use account_mails::Column as C;
 use governance::Timestamp;
 use governance::ids::{InvitationId, LoginId, OrganizationId};
@@ -139,7 +139,7 @@ pub async fn postpone(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> 
 
 /// Writes what came of the `number`th attempt, where that still counts: the mail is tried again then, or done with.
 pub async fn settle(tx: &Tx, id: Uuid, number: u32, again: Option<Timestamp>) -> Result<(), Error> {
-    let number = i32::try_from(number).map_err(Error::internal)?;
+    let number = i32::try_from(number).or_internal()?;
     match again {
         Some(at) => {
             let update = account_mails::Entity::update_many().col_expr(C::NextAt, Expr::value(at));

@@ -2,7 +2,7 @@
 
 use super::entities::actions::{self as rows, Column as C};
 use super::{Tx, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::action::{Action, Actions, CustomAction, Definition};
 use governance::ids::OrganizationId;
@@ -24,7 +24,7 @@ pub(super) async fn read(tx: &Tx, organization: OrganizationId) -> Result<Action
 
 /// The action of a request, and what it meant when that was opened: what is kept of it, which is nothing for a built-in one.
 pub(super) fn meant(key: &str, definition: Option<&str>) -> Result<(Action, Definition), Error> {
-    let action: Action = key.parse().map_err(Error::internal)?;
+    let action: Action = key.parse().or_internal()?;
     let definition = match definition {
         Some(definition) => json::read(definition)?,
         None => Definition::of_built_in(action).cloned().unwrap_or_else(|| Definition::plain(action)),

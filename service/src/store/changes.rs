@@ -6,7 +6,7 @@
 //! makes up for one that never came.
 
 use super::Store;
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::ids::OrganizationId;
 use sea_orm::sqlx::postgres::PgListener;
 use sea_orm::{ConnectionTrait, DatabaseBackend, Statement};
@@ -121,12 +121,12 @@ impl Store {
 
     async fn hear(&self) -> Result<(), Error> {
         let pool = self.database.get_postgres_connection_pool();
-        let mut listener = PgListener::connect_with(pool).await.map_err(Error::internal)?;
-        listener.listen(CHANNEL).await.map_err(Error::internal)?;
+        let mut listener = PgListener::connect_with(pool).await.or_internal()?;
+        listener.listen(CHANNEL).await.or_internal()?;
         // Before it listened, and between two connections, anything may have been told.
         let _ = self.changes.told.send(None);
         loop {
-            match listener.try_recv().await.map_err(Error::internal)? {
+            match listener.try_recv().await.or_internal()? {
                 Some(told) => self.changes.heard(told.payload()),
                 None => drop(self.changes.told.send(None)),
             }

@@ -5,7 +5,7 @@ use super::cancellation::run_to_completion;
 use super::group_commit::{Earlier, Turns};
 use super::tx::Purpose;
 use super::{Changes, Outage, Statements, Tx, outage};
-use crate::Error;
+use crate::{Error, OrInternal};
 use sea_orm::sqlx::Connection;
 use sea_orm::{
     AccessMode, ConnectOptions, ConnectionTrait, Database, DatabaseBackend, DatabaseConnection, DatabaseTransaction,
@@ -76,7 +76,7 @@ impl Store {
             // Each connection to memory would be a database of its own.
             options.max_connections(1).min_connections(1);
         }
-        let mut database = open(&options).await.map_err(Error::internal)?;
+        let mut database = open(&options).await.or_internal()?;
         let statements = Arc::new(AtomicU64::new(0));
         let count = statements.clone();
         database.set_metric_callback(move |sent| {
@@ -196,9 +196,9 @@ impl Store {
             return Err(Error::Conflict(t!(database.backup_needs_sqlite).to_owned()));
         }
         // SQLite writes into an empty file that is there, and so only its owner can read the copy.
-        OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path).map_err(Error::internal)?;
+        OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path).or_internal()?;
         let statement = format!("VACUUM INTO '{}'", path.replace('\'', "''"));
-        self.database.execute_unprepared(&statement).await.map_err(Error::internal)?;
+        self.database.execute_unprepared(&statement).await.or_internal()?;
         Ok(())
     }
 
@@ -224,7 +224,7 @@ impl Store {
         let pool = self.database.get_sqlite_connection_pool();
         for _ in IDLE..pool.num_idle().min(CONNECTIONS as usize) {
             let Some(connection) = pool.try_acquire() else { break };
-            connection.close().await.map_err(Error::internal)?;
+            connection.close().await.or_internal()?;
         }
         Ok(())
     }

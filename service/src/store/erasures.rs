@@ -13,7 +13,7 @@ use super::entities::{
 use super::facts::snapshot;
 use super::logins::Login;
 use super::{Tx, audit, code_host_ids, deliveries, json, scim, sessions};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Seal, SigningKey};
 use governance::erasure::{ERASED_TEXT, Person};
@@ -178,7 +178,7 @@ pub async fn begin(
     scim::users::erase(tx, member.id).await?;
     let row = rows::Model {
         organization_id: organization.0,
-        number: i64::try_from(person.number).map_err(Error::internal)?,
+        number: i64::try_from(person.number).or_internal()?,
         member_id: member.id.0,
         at: now,
         person: Some(json::write(&person)?),
@@ -196,7 +196,7 @@ async fn count(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
         .filter(organizations::Column::Id.eq(organization.0));
     let row =
         update.exec_with_returning(&**tx).await?.into_iter().next().ok_or(Error::NotFound(t!(errors.organization)))?;
-    u64::try_from(row.erased_people).map_err(Error::internal)
+    u64::try_from(row.erased_people).or_internal()
 }
 
 /// What the log says of changes of members, and who made each, the newest first.
@@ -394,7 +394,7 @@ pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &Signing
     let mut ids = Vec::new();
     for row in theirs {
         let Some((subject, detail)) = words_without(&open.person, &row) else { continue };
-        let entry = audit::entry(&row).map_err(Error::internal)?;
+        let entry = audit::entry(&row).or_internal()?;
         // Words that someone else put in place of the recorded ones must not get a signature. They stay, to be found.
         if known.verify_erasure(&entry).is_err() {
             continue;

@@ -3,7 +3,7 @@
 
 use super::entities::{events, organizations};
 use super::{Tx, audit, json, reactions};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use chrono::SubsecRound;
 use governance::Timestamp;
 use governance::audit::Hash;
@@ -27,7 +27,7 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
     if new.is_empty() {
         return Ok(Vec::new());
     }
-    let count = i64::try_from(new.len()).map_err(Error::internal)?;
+    let count = i64::try_from(new.len()).or_internal()?;
     let at = new.iter().map(|event| event.at).max();
     let (last, newest) = next_events(tx, organization, count, at).await?;
     let ids: Vec<EventId> = new.iter().map(|_| EventId(Uuid::now_v7())).collect();

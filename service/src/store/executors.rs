@@ -4,7 +4,7 @@ use super::entities::executors as rows;
 use super::facts::snapshot;
 use super::signing::Secrets;
 use super::{Tx, executions, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::execution::{self, Charge};
 use governance::ids::{ClusterId, ExecutorId, OrganizationId, ProjectId};
 use governance::request::Request;
@@ -104,7 +104,7 @@ fn to_row(executor: &Executor) -> Result<rows::Model, Error> {
         secret,
         previous_secret,
         previous_until,
-        limit_minutes: i32::try_from(executor.limit_minutes).map_err(Error::internal)?,
+        limit_minutes: i32::try_from(executor.limit_minutes).or_internal()?,
         enabled: executor.enabled,
         created_at: executor.created_at,
     })

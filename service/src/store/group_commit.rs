@@ -6,7 +6,7 @@
 //! was refused for what another one had written. If the commit fails, all of it never happened.
 
 use super::{Changes, Outage, outage};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::ids::OrganizationId;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
 use std::cell::RefCell;
@@ -54,7 +54,7 @@ type Kept = Result<(), Lost>;
 #[derive(Clone, Debug)]
 enum Lost {
     Outage(Outage),
-    Other(String),
+    Other(DbErr),
 }
 
 impl From<Lost> for Error {
@@ -73,7 +73,7 @@ impl Lost {
                 outage::met(outage, error);
                 Self::Outage(outage)
             }
-            None => Self::Other(error.to_string()),
+            None => Self::Other(error.clone()),
         }
     }
 }
@@ -110,10 +110,10 @@ impl Turns {
             |shared: &Shared| earlier == Earlier::Committed || shared.given_up || shared.waiting.len() >= TOGETHER;
         if shared.as_ref().is_some_and(apart) {
             // In a task of its own: this caller can be cancelled, and others wait for it.
-            shared = tokio::spawn(commit(shared, changes.clone())).await.map_err(Error::internal)?;
+            shared = tokio::spawn(commit(shared, changes.clone())).await.or_internal()?;
         }
         let (transaction, shared) = if shared.is_some() {
-            tokio::spawn(join(shared)).await.map_err(Error::internal)??
+            tokio::spawn(join(shared)).await.or_internal()??
         } else {
             let transaction = Arc::new(begin.await?);
             transaction.execute_unprepared(FIRST_TURN).await?;
@@ -160,7 +160,7 @@ impl Turn {
             tokio::spawn(async move { drop(commit(turns.lock_owned().await, changes).await) });
         }
         drop(held);
-        told.await.map_err(Error::internal)?.map_err(Error::from)
+        told.await.or_internal()?.map_err(Error::from)
     }
 }
 
@@ -213,7 +213,7 @@ pub async fn answering<T>(work: impl Future<Output = T>) -> (T, Result<(), Error
         let answer = work.await;
         let mut kept = Ok(());
         for told in SEEN.with(RefCell::take) {
-            match told.await.map_err(Error::internal) {
+            match told.await.or_internal() {
                 Ok(Ok(())) => {}
                 Ok(Err(lost)) => kept = Err(lost.into()),
                 Err(error) => kept = Err(error),

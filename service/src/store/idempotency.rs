@@ -4,7 +4,7 @@
 //! creates and tells [`remember`] what it created.
 
 use super::{Tx, answering, entities::idempotency_keys};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use governance::Timestamp;
 use sea_orm::{ActiveModelTrait, EntityTrait, Set};
 use serde::Serialize;
@@ -28,7 +28,7 @@ impl Idempotency {
         if key.is_empty() || key.len() > 255 {
             return Err(Error::field("Idempotency-Key", t!(errors.key_length)));
         }
-        let body = serde_json::to_vec(body).map_err(Error::internal)?;
+        let body = serde_json::to_vec(body).or_internal()?;
         let fingerprint = hex::encode(Sha256::new().chain_update(what).chain_update([0]).chain_update(body).finalize());
         Ok(Self { key: key.to_owned(), fingerprint })
     }

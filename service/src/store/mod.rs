@@ -89,6 +89,7 @@ use std::borrow::Cow;
 const CHUNK: usize = 1000;
 
 impl From<DbErr> for Error {
+    #[track_caller]
     fn from(error: DbErr) -> Self {
         // Unique constraints back every "once"; whoever comes second is told so. So is whom
         // PostgreSQL chooses to undo when two writers wait for each other.

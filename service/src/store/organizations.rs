@@ -4,7 +4,7 @@ use super::entities::organizations;
 use super::facts::snapshot;
 use super::prepared::{Prepared, parameter};
 use super::{Tx, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::break_glass::Limits;
 use governance::ids::OrganizationId;
 use governance::wire::accounts::OrganizationRef;
@@ -70,7 +70,7 @@ pub async fn insert(
         session_shortest_seconds: Set(settings.break_glass.shortest.num_seconds()),
         session_longest_seconds: Set(settings.break_glass.longest.num_seconds()),
         session_pause_seconds: Set(settings.break_glass.pause.num_seconds()),
-        sessions_a_month: Set(i32::try_from(settings.break_glass.a_month).map_err(Error::internal)?),
+        sessions_a_month: Set(i32::try_from(settings.break_glass.a_month).or_internal()?),
         review_due_seconds: Set(settings.break_glass.review_due.num_seconds()),
         review_blocks: Set(settings.break_glass.review_blocks),
         session_step_up: Set(settings.break_glass.require_step_up),
@@ -158,7 +158,7 @@ pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<
         .col_expr(C::SessionShortestSeconds, Expr::value(limits.shortest.num_seconds()))
         .col_expr(C::SessionLongestSeconds, Expr::value(limits.longest.num_seconds()))
         .col_expr(C::SessionPauseSeconds, Expr::value(limits.pause.num_seconds()))
-        .col_expr(C::SessionsAMonth, Expr::value(i32::try_from(limits.a_month).map_err(Error::internal)?))
+        .col_expr(C::SessionsAMonth, Expr::value(i32::try_from(limits.a_month).or_internal()?))
         .col_expr(C::ReviewDueSeconds, Expr::value(limits.review_due.num_seconds()))
         .col_expr(C::ReviewBlocks, Expr::value(limits.review_blocks))
         .col_expr(C::SessionStepUp, Expr::value(limits.require_step_up))

@@ -2,7 +2,7 @@
 
 use super::entities::{bindings, payloads, policies, policy_versions, requests};
 use super::{CHUNK, Tx, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::ids::{
     BindingId, ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId,
 };
@@ -102,7 +102,7 @@ pub async fn version(tx: &Tx, id: TemplateId, number: u32) -> Result<Version, Er
 
 fn version_of(row: policy_versions::Model) -> Result<Version, Error> {
     Ok(Version {
-        version: u32::try_from(row.version).map_err(Error::internal)?,
+        version: u32::try_from(row.version).or_internal()?,
         template: json::read(&row.template)?,
         saved_by: MemberId(row.saved_by),
         saved_at: row.saved_at,
@@ -175,7 +175,7 @@ async fn insert_version(
 ) -> Result<(), Error> {
     let row = policy_versions::ActiveModel {
         policy_id: Set(id.0),
-        version: Set(i32::try_from(version).map_err(Error::internal)?),
+        version: Set(i32::try_from(version).or_internal()?),
         template: Set(json::write(template)?),
         saved_by: Set(by.0),
         saved_at: Set(now),

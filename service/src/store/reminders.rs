@@ -6,7 +6,7 @@
 use super::Tx;
 use super::entities::{request_reminders, requests};
 use super::requests::places;
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, RequestId, TemplateId};
 use governance::request::{ReminderStage, Request};
@@ -28,7 +28,7 @@ pub async fn reminded(
     let rows = request_reminders::Entity::find().filter(request_reminders::Column::RequestId.is_in(ids));
     for row in rows.all(&**tx).await? {
         let stage = row.stage.parse().map_err(|()| Error::internal("a stage of reminders"))?;
-        let version = u32::try_from(row.version).map_err(Error::internal)?;
+        let version = u32::try_from(row.version).or_internal()?;
         let key = ReminderStage { policy: TemplateId(row.policy_id), version, stage };
         reminded.entry(row.request_id).or_default().insert(key, row.at);
     }
@@ -41,7 +41,7 @@ pub async fn record(tx: &Tx, before: &Request, after: &Request) -> Result<(), Er
         let row = request_reminders::ActiveModel {
             request_id: Set(after.id.0),
             policy_id: Set(reminded.policy.0),
-            version: Set(i32::try_from(reminded.version).map_err(Error::internal)?),
+            version: Set(i32::try_from(reminded.version).or_internal()?),
             stage: Set(reminded.stage.key().to_owned()),
             at: Set(*at),
         };

@@ -2,7 +2,7 @@
 
 use super::entities::{events, request_policies, requests};
 use super::{Tx, actions, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::event::EventKind;
 use governance::gate::Gate;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TemplateId};
@@ -178,7 +178,7 @@ impl Reader {
         let frozen = frozen.map(|text| self.read(text)).transpose()?;
         Ok(Past {
             id: RequestId(id),
-            action: action.parse().map_err(Error::internal)?,
+            action: action.parse().or_internal()?,
             target: Target {
                 project: project.map(ProjectId),
                 environment: environment.map(EnvironmentId),
@@ -263,7 +263,7 @@ pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<B
     let told = |(id, number, action, definition, target_name, requester, opened_at): ToldRow| {
         let (action, definition) = actions::meant(&action, definition.as_deref())?;
         let told = Told {
-            number: u64::try_from(number).map_err(Error::internal)?,
+            number: u64::try_from(number).or_internal()?,
             action,
             verb: definition.verb.into_owned(),
             target_name,

@@ -7,7 +7,7 @@ use super::prepared::{Prepared, parameter};
 use super::related::{self, Attached, Related};
 use super::search::{found_by, probe, reviewed, risk_rank};
 use super::{Tx, actions, events, facts, json, reactions, reminders, superseding};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::action::Definition;
 use governance::event::{EventKind, Happening};
 use governance::ids::{
@@ -184,7 +184,7 @@ fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> 
     let (action, definition) = actions::meant(&row.action, row.action_definition.as_deref())?;
     Ok(Request {
         id: RequestId(row.id),
-        number: u64::try_from(row.number).map_err(Error::internal)?,
+        number: u64::try_from(row.number).or_internal()?,
         action,
         // Only requests that replace older ones need it, and those have an aim. It ends with the cluster, or with a dash.
         names_host: row.cluster_id.is_some() && row.aim.is_some_and(|aim| aim.ends_with('-')),
@@ -201,7 +201,7 @@ fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> 
         token: row.token_id.map(TokenId),
         opened_by: row.opened_by_id.map(MemberId),
         reason: row.reason,
-        digest: row.digest.parse().map_err(Error::internal)?,
+        digest: row.digest.parse().or_internal()?,
         gate: json::word(&row.gate)?,
         session: row.session_id.map(BreakGlassSessionId),
         bypassed: Vec::new(),
@@ -234,7 +234,7 @@ pub async fn insert(
     let row = requests::ActiveModel {
         id: Set(request.id.0),
         organization_id: Set(organization.0),
-        number: Set(i64::try_from(request.number).map_err(Error::internal)?),
+        number: Set(i64::try_from(request.number).or_internal()?),
         action: Set(request.action.key().to_owned()),
         action_definition: Set(own.then(|| json::write(&*request.definition)).transpose()?),
         kind: Set(request.definition.kind.word().to_owned()),
@@ -383,7 +383,7 @@ pub async fn digest(tx: &Tx, organization: OrganizationId, id: RequestId) -> Res
         .into_tuple()
         .one(&**tx)
         .await?;
-    digest.map(|digest| digest.parse().map_err(Error::internal)).transpose()
+    digest.map(|digest| digest.parse().or_internal()).transpose()
 }
 
 /// The payload of a request, if it has one.
@@ -405,7 +405,7 @@ pub async fn resubmissions(
         .into_tuple()
         .all(&**tx)
         .await?;
-    rows.into_iter().map(|(id, number)| Ok((RequestId(id), u64::try_from(number).map_err(Error::internal)?))).collect()
+    rows.into_iter().map(|(id, number)| Ok((RequestId(id), u64::try_from(number).or_internal()?))).collect()
 }
 
 /// The media types of the payloads of these requests.

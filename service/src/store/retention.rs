@@ -3,7 +3,7 @@
 use super::Tx;
 use super::entities::{deliveries, events, organizations, payloads, removed_payloads, requests};
 use super::facts::snapshot;
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::wire::privacy::{PayloadRemoved, Retention};
 use governance::{StateName, Timestamp};
@@ -21,12 +21,12 @@ use uuid::Uuid;
 /// The organization does not exist.
 pub async fn show(tx: &Tx, organization: OrganizationId) -> Result<Retention, Error> {
     let months = snapshot(tx, organization).await?.row.payload_months;
-    Ok(Retention { payload_months: u32::try_from(months).map_err(Error::internal)? })
+    Ok(Retention { payload_months: u32::try_from(months).or_internal()? })
 }
 
 /// Changes it.
 pub async fn change(tx: &Tx, organization: OrganizationId, retention: Retention) -> Result<(), Error> {
-    let months = i32::try_from(retention.payload_months).map_err(Error::internal)?;
+    let months = i32::try_from(retention.payload_months).or_internal()?;
     organizations::Entity::update_many()
         .col_expr(organizations::Column::PayloadMonths, Expr::value(months))
         .filter(organizations::Column::Id.eq(organization.0))
@@ -74,7 +74,7 @@ pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestam
     if removed == 0 {
         return Ok(0);
     }
-    let after_months = i32::try_from(after_months).map_err(Error::internal)?;
+    let after_months = i32::try_from(after_months).or_internal()?;
     let rows = ids().map(|request_id| removed_payloads::Model { request_id, at: now, after_months });
     let once = OnConflict::column(removed_payloads::Column::RequestId).do_nothing().to_owned();
     removed_payloads::Entity::insert_many(rows.map(|row| row.into_active_model().reset_all()))
@@ -94,7 +94,7 @@ pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestam
 pub async fn removed(tx: &Tx, id: RequestId) -> Result<Option<PayloadRemoved>, Error> {
     let row = removed_payloads::Entity::find_by_id(id.0).one(&**tx).await?;
     let shown = |row: removed_payloads::Model| {
-        let after_months = u32::try_from(row.after_months).map_err(Error::internal)?;
+        let after_months = u32::try_from(row.after_months).or_internal()?;
         Ok(PayloadRemoved { at: row.at, after_months })
     };
     row.map(shown).transpose()

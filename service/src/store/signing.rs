@@ -1,6 +1,6 @@
 //! Secrets that sign what is sent, which are needed as they are and therefore kept as they are.
 
-use crate::Error;
+use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::Timestamp;
 use messages::outgoing::WebhookSecret;
@@ -41,7 +41,7 @@ impl Secrets {
 
     /// From columns.
     pub(super) fn read(current: &str, previous: Option<&str>, until: Option<Timestamp>) -> Result<Self, Error> {
-        let secret = |text: &str| text.parse::<WebhookSecret>().map_err(Error::internal);
+        let secret = |text: &str| text.parse::<WebhookSecret>().or_internal();
         Ok(Self { current: secret(current)?, previous: previous.map(secret).transpose()?.zip(until) })
     }
 

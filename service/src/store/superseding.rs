@@ -5,7 +5,7 @@ use super::Tx;
 use super::entities::{claims, requests};
 use super::requests::{LoadedRequest, of_row};
 use super::search::probe;
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use governance::{Superseding, Timestamp};
@@ -23,7 +23,7 @@ pub async fn older(
     now: Timestamp,
 ) -> Result<Vec<LoadedRequest>, Error> {
     let Some(aim) = new.aim() else { return Ok(Vec::new()) };
-    let number = i64::try_from(new.number).map_err(Error::internal)?;
+    let number = i64::try_from(new.number).or_internal()?;
     let waiting = select_older(organization, aim, number, now);
     let rows = match which {
         // The others were already marked as superseded, and there can be thousands.
@@ -74,7 +74,7 @@ pub(super) async fn ran_since(
         .columns([requests::Column::Id, requests::Column::Number])
         .filter(requests::Column::OrganizationId.eq(organization.0))
         .filter(requests::Column::Aim.eq(aim))
-        .filter(requests::Column::Number.gt(i64::try_from(request.number).map_err(Error::internal)?))
+        .filter(requests::Column::Number.gt(i64::try_from(request.number).or_internal()?))
         .filter(requests::Column::State.is_in(has_run))
         .filter(probe(claimed))
         .order_by_desc(requests::Column::Number)
@@ -82,7 +82,7 @@ pub(super) async fn ran_since(
         .into_tuple()
         .one(&**tx)
         .await?;
-    row.map(|(id, number)| Ok((RequestId(id), u64::try_from(number).map_err(Error::internal)?))).transpose()
+    row.map(|(id, number)| Ok((RequestId(id), u64::try_from(number).or_internal()?))).transpose()
 }
 
 /// Adds the newest request that stands and asks for the same to a query of requests, for those that are pending.
@@ -114,5 +114,5 @@ pub(super) fn join_newest(query: &mut SelectStatement, now: Expr) {
 pub(super) fn newest_of(row: &QueryResult) -> Result<Option<(RequestId, u64)>, Error> {
     let Some(id): Option<Uuid> = row.try_get_by("newer_id")? else { return Ok(None) };
     let number: i64 = row.try_get_by("newer_number")?;
-    Ok(Some((RequestId(id), u64::try_from(number).map_err(Error::internal)?)))
+    Ok(Some((RequestId(id), u64::try_from(number).or_internal()?)))
 }

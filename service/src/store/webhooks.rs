@@ -3,7 +3,7 @@
 use super::entities::{deliveries, webhooks};
 use super::signing::Secrets;
 use super::{Tx, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{OrganizationId, WebhookId};
 use messages::outgoing::{CdEventsVersion, Chat, Endpoint, EventFilter, Format};
@@ -38,7 +38,7 @@ pub struct Webhook {
 impl Webhook {
     /// The chat program that reads what is sent.
     pub fn program(&self) -> Result<Chat, Error> {
-        self.url.parse().map(|url: Endpoint| self.chat.at(&url)).map_err(Error::internal)
+        self.url.parse().map(|url: Endpoint| self.chat.at(&url)).or_internal()
     }
 
     /// The address as it is shown: of a Slack webhook the host alone, since the rest is a secret.

@@ -12,6 +12,7 @@ const PAUSE: TimeDelta = TimeDelta::minutes(1);
 /// # Errors
 /// [`Error::Unauthenticated`] where the token is unknown, expired or revoked, or its owner is not
 /// active; [`Error::RateLimited`].
+#[tracing::instrument(skip_all)]
 pub async fn authenticate(system: &System, secret: &str) -> Result<Caller, Error> {
     let now = system.now();
     let tx = system.store.read_single().await?;

@@ -15,6 +15,7 @@ use std::collections::BTreeSet;
 /// [`Error::Invalid`] with the fields of [`TokenBody`]; a missing permission;
 /// [`Error::TokenForbidden`] where a token asks for more scopes than its own, or for a longer life;
 /// [`Error::Conflict`] where the key issued one before, since its secret can't be shown again.
+#[tracing::instrument(skip_all)]
 pub async fn issue(
     system: &System,
     caller: &Caller,

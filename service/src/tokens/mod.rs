@@ -28,6 +28,7 @@ use governance::{Permission, Timestamp};
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::TokensManage).await?;
@@ -41,6 +42,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Er
 ///
 /// # Errors
 /// A missing permission, [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::TokensManage).await?;

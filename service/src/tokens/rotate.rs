@@ -24,6 +24,7 @@ use governance::{FieldErrors, Permission};
 /// [`Error::NotYourToken`] for another member's token; [`Error::TokenForbidden`] where the acting token may less than
 /// the one that is rotated, or for a shorter time; [`Error::Conflict`] where it is revoked or expired, or the key
 /// rotated it before.
+#[tracing::instrument(skip_all)]
 pub async fn rotate(
     system: &System,
     caller: &Caller,

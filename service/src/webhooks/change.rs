@@ -15,6 +15,7 @@ use messages::webhooks::{WebhookBody, WebhookView};
 ///
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`WebhookBody`], [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
     let tx = writing(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;

@@ -15,6 +15,7 @@ use messages::webhooks::{WebhookBody, WebhookCreated};
 /// # Errors
 /// [`Error::Invalid`] with the fields of [`WebhookBody`]; a missing permission; [`Error::Conflict`] where the
 /// key made one before, since its secret can't be shown again.
+#[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
     caller: &Caller,

@@ -10,6 +10,7 @@ use governance::ids::WebhookId;
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: WebhookId) -> Result<(), Error> {
     let tx = writing(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, id).await?;

@@ -14,6 +14,7 @@ use messages::webhooks::{DeliveryDetail, DeliveryState, DeliveryView};
 ///
 /// # Errors
 /// [`Error::NotFound`], [`Error::Invalid`] for a cursor that is none, a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn deliveries(
     system: &System,
     caller: &Caller,
@@ -33,6 +34,7 @@ pub async fn deliveries(
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryDetail, Error> {
     let tx = reading(system, caller).await?;
     let delivery = store::show(&tx, caller.organization, id).await?;
@@ -47,6 +49,7 @@ pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Resul
 ///
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] for a disabled webhook, a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryView, Error> {
     let tx = writing(system, caller).await?;
     let delivery = store::show(&tx, caller.organization, id).await?;
@@ -63,6 +66,7 @@ pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<D
 ///
 /// # Errors
 /// As [`retry`].
+#[tracing::instrument(skip_all)]
 pub async fn retry_dead(system: &System, caller: &Caller, webhook: WebhookId) -> Result<u64, Error> {
     let tx = writing(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, webhook).await?;

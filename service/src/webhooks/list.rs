@@ -10,6 +10,7 @@ use messages::webhooks::WebhookView;
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, Error> {
     let tx = reading(system, caller).await?;
     let all = webhooks::list(&tx, caller.organization).await?;
@@ -20,6 +21,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, 
 ///
 /// # Errors
 /// [`Error::NotFound`], a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: WebhookId) -> Result<WebhookView, Error> {
     let tx = reading(system, caller).await?;
     let webhook = webhooks::show(&tx, caller.organization, id).await?;

@@ -14,6 +14,7 @@ use messages::webhooks::{RotateBody, SecretRotated};
 /// # Errors
 /// [`Error::Invalid`] with `keepPreviousHours`, [`Error::NotFound`], [`Error::Conflict`] for a Slack webhook, a missing
 /// permission.
+#[tracing::instrument(skip_all)]
 pub async fn rotate(
     system: &System,
     caller: &Caller,

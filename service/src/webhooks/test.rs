@@ -11,6 +11,7 @@ use messages::webhooks::DeliveryView;
 ///
 /// # Errors
 /// [`Error::NotFound`], [`Error::Conflict`] for a disabled one, a missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn test(system: &System, caller: &Caller, id: WebhookId) -> Result<DeliveryView, Error> {
     let tx = writing(system, caller).await?;
     let webhook = webhooks::lock(&tx, caller.organization, id).await?;

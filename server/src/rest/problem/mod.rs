@@ -102,8 +102,8 @@ impl From<Error> for Problem {
     fn from(error: Error) -> Self {
         let kind = kind_of(&error);
         let mut problem = match &error {
-            Error::Internal(cause) => {
-                tracing::error!(%cause, "an internal error");
+            Error::Internal(_) => {
+                error.log("failed to serve a REST call");
                 Self::new(kind, t!(problems.went_wrong))
             }
             other => Self::new(kind, other.to_string()),

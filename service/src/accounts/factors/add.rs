@@ -29,6 +29,7 @@ pub struct Added {
 ///
 /// # Errors
 /// [`Error::Unauthenticated`] where the login is gone.
+#[tracing::instrument(skip_all)]
 pub async fn creation_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
     let Some(site) = Site::of(system) else { return Ok(None) };
     let tx = system.store.read().await?;
@@ -42,6 +43,7 @@ pub async fn creation_options(system: &System, login: LoginId, challenge: &str) 
 /// # Errors
 /// [`Error::Invalid`] with the fields `name` and `passkey`; what [`Proof`] is for; [`Error::Conflict`] for one that is
 /// there already.
+#[tracing::instrument(skip_all)]
 pub async fn add_passkey(
     system: &System,
     login: LoginId,
@@ -80,6 +82,7 @@ pub struct App {
 ///
 /// # Errors
 /// [`Error::Unauthenticated`] where the login is gone.
+#[tracing::instrument(skip_all)]
 pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) -> Result<App, Error> {
     let owner = logins::find(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)?;
     let secret = secret.unwrap_or_else(codes::new_secret);
@@ -91,6 +94,7 @@ pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) ->
 /// # Errors
 /// [`Error::Invalid`] with the fields `name` and `code`; what [`Proof`] is for; [`Error::Conflict`] for one that is there
 /// already.
+#[tracing::instrument(skip_all)]
 pub async fn add_app(
     system: &System,
     login: LoginId,

@@ -13,6 +13,7 @@ use uuid::Uuid;
 ///
 /// # Errors
 /// [`Error::Invalid`] with the field `name`, [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Result<(), Error> {
     let name = checked(name, "")?;
     let tx = system.store.write().await?;
@@ -24,6 +25,7 @@ pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Re
 ///
 /// # Errors
 /// [`Error::NotFound`]; what [`Proof`] is for.
+#[tracing::instrument(skip_all)]
 pub async fn remove(system: &System, login: LoginId, proof: Option<Proof>, id: Uuid) -> Result<(), Error> {
     let tx = system.store.write().await?;
     let known = factors::for_change(&tx, login).await?;
@@ -46,6 +48,7 @@ async fn remove_in(tx: &Tx, system: &System, gone: &factors::Stored, by: Who) ->
 ///
 /// # Errors
 /// [`Error::Invalid`] with the field `email`, [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
     let mut errors = FieldErrors::default();
     let email = input::email(&mut errors, "email", email);
@@ -80,6 +83,7 @@ async fn remove_every(tx: &Tx, system: &System, login: LoginId, by: Who) -> Resu
 ///
 /// # Errors
 /// What [`Proof`] is for; [`Error::Conflict`] without a second factor.
+#[tracing::instrument(skip_all)]
 pub async fn renew_recovery_codes(system: &System, login: LoginId, proof: Option<Proof>) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
     if factors::for_change(&tx, login).await?.is_empty() {

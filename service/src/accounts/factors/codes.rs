@@ -1,6 +1,6 @@
 //! The codes of authenticator apps (TOTP, RFC 6238), and recovery codes.
 
-use crate::{Error, secret};
+use crate::{Error, OrInternal, secret};
 use governance::Timestamp;
 use totp_rs::{Algorithm, Secret, TOTP};
 
@@ -35,12 +35,12 @@ fn percent_encoded(byte: u8) -> String {
 /// up to `used`, whose codes were used already.
 pub(super) fn step_of(secret: &str, code: &str, used: i64, now: Timestamp) -> Result<Option<i64>, Error> {
     let code: String = code.chars().filter(|c| !c.is_whitespace()).collect();
-    let secret = Secret::Encoded(secret.to_owned()).to_bytes().map_err(Error::internal)?;
-    let totp = TOTP::new(Algorithm::SHA1, DIGITS, 0, STEP, secret).map_err(Error::internal)?;
-    let now = u64::try_from(now.timestamp()).map_err(Error::internal)? / STEP;
+    let secret = Secret::Encoded(secret.to_owned()).to_bytes().or_internal()?;
+    let totp = TOTP::new(Algorithm::SHA1, DIGITS, 0, STEP, secret).or_internal()?;
+    let now = u64::try_from(now.timestamp()).or_internal()? / STEP;
     let mut steps = now.saturating_sub(1)..=now + 1;
     let step = steps.find(|step| i64::try_from(*step).is_ok_and(|step| step > used) && totp.check(&code, step * STEP));
-    step.map(i64::try_from).transpose().map_err(Error::internal)
+    step.map(i64::try_from).transpose().or_internal()
 }
 
 /// How many recovery codes there are at first.

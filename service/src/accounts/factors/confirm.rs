@@ -28,6 +28,7 @@ pub enum Answer<'a> {
 ///
 /// # Errors
 /// [`Error::TooMany`] attempts from the address.
+#[tracing::instrument(skip_all)]
 pub async fn request_options(
     system: &System,
     login: Option<LoginId>,
@@ -43,6 +44,7 @@ pub async fn request_options(
 }
 
 /// The same for the second step of a login, for which a key needs no PIN.
+#[tracing::instrument(skip_all)]
 pub async fn second_step_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
     let known = credentials(system, login).await?;
     Ok(Site::of(system).map(|site| site.request(challenge, &known, Verification::Preferred)))
@@ -57,6 +59,7 @@ async fn credentials(system: &System, login: LoginId) -> Result<Vec<String>, Err
 ///
 /// # Errors
 /// [`Error::Invalid`] with the field `code` or `passkey`, [`Error::TooMany`] attempts.
+#[tracing::instrument(skip_all)]
 pub async fn confirm(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Confirmation, Error> {
     let confirmation = use_factor(system, login, answer).await?;
     confirmation.ok_or_else(|| Error::field("passkey", t!(second_factor.passkey_cannot_confirm)))
@@ -92,6 +95,7 @@ async fn use_factor(system: &System, login: LoginId, answer: Answer<'_>) -> Resu
 ///
 /// # Errors
 /// As [`confirm`].
+#[tracing::instrument(skip_all)]
 pub async fn prove(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Option<Confirmation>, Error> {
     let code = match answer {
         Answer::Code(code) if codes::is_recovery_code(code) => code,
@@ -116,6 +120,7 @@ pub async fn prove(system: &System, login: LoginId, answer: Answer<'_>) -> Resul
 /// # Errors
 /// [`Error::Invalid`] with the field `passkey`; [`Error::TooMany`] attempts; [`Error::BadCredentials`] for somebody who is
 /// no active member anywhere; [`Error::Conflict`] where passwords are turned off, and so everyone uses single sign-on.
+#[tracing::instrument(skip_all)]
 pub async fn log_in(
     system: &System,
     (challenge, signed): (&str, &str),

@@ -108,6 +108,7 @@ fn check(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), 
 }
 
 /// The second factors of a login.
+#[tracing::instrument(skip_all)]
 pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
     let tx = system.store.read().await?;
     let own = |stored: factors::Stored| OwnFactor {
@@ -130,6 +131,7 @@ pub fn has_passkeys(system: &System) -> bool {
 }
 
 /// Whether a login has any.
+#[tracing::instrument(skip_all)]
 pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
     factors::any(&system.store.read().await?, login).await
 }
@@ -138,6 +140,7 @@ pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
 ///
 /// # Errors
 /// [`Error::SecondFactorMissing`].
+#[tracing::instrument(skip_all)]
 pub async fn admit(system: &System, caller: &Caller, login: LoginId) -> Result<bool, Error> {
     let tx = system.store.read_single().await?;
     let required = organizations::requires_second_factor(&tx, caller.organization).await?;
@@ -145,6 +148,7 @@ pub async fn admit(system: &System, caller: &Caller, login: LoginId) -> Result<b
 }
 
 /// The organizations that a login can open without a second factor, by name.
+#[tracing::instrument(skip_all)]
 pub async fn open_without(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     let tx = system.store.read().await?;
     let mut open = members::memberships(&tx, login).await?;

@@ -20,6 +20,7 @@ use governance::ids::LoginId;
 /// # Errors
 /// [`Error::NotFound`] for an unknown provider; [`Error::Conflict`], in words, without a proof, without a verified address in the
 /// provider's domains if it has any, for the account of another member, and where the login has another account there.
+#[tracing::instrument(skip_all)]
 pub async fn link(
     system: &System,
     login: LoginId,

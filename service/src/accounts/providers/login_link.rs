@@ -17,6 +17,7 @@ const LASTS: TimeDelta = TimeDelta::minutes(30);
 ///
 /// # Errors
 /// [`Error::Conflict`] where nobody with this address is an active owner.
+#[tracing::instrument(skip_all)]
 pub async fn create(system: &System, email: &str) -> Result<String, Error> {
     let email = email.trim().to_lowercase();
     let none = || Error::Conflict(t!(single_sign_on.no_such_owner, email));
@@ -45,6 +46,7 @@ pub async fn create(system: &System, email: &str) -> Result<String, Error> {
 ///
 /// # Errors
 /// [`Error::NotFound`] where it cannot, or no longer.
+#[tracing::instrument(skip_all)]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
     let link = account_links::find(&tx, Purpose::Login, &secret::fingerprint(secret), system.now()).await?;
@@ -55,6 +57,7 @@ pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
 ///
 /// # Errors
 /// [`Error::NotFound`] as [`check`], and for somebody who is no active member any more.
+#[tracing::instrument(skip_all)]
 pub async fn log_in(system: &System, secret: &str) -> Result<SignedIn, Error> {
     let hash = secret::fingerprint(secret);
     let tx = system.store.write().await?;

@@ -83,6 +83,7 @@ pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
 }
 
 /// Every provider, with the account that a login has there.
+#[tracing::instrument(skip_all)]
 pub async fn linked(system: &System, login: LoginId) -> Result<Vec<Linked>, Error> {
     if system.providers().is_empty() {
         return Ok(Vec::new());
@@ -100,6 +101,7 @@ pub async fn linked(system: &System, login: LoginId) -> Result<Vec<Linked>, Erro
 }
 
 /// Whether a login has a password that works here.
+#[tracing::instrument(skip_all)]
 pub async fn has_password(system: &System, login: LoginId) -> Result<bool, Error> {
     let login = logins::find(&system.store.read().await?, login).await?;
     Ok(login.is_some_and(|login| password::works(system, &login)))

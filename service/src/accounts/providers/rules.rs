@@ -27,6 +27,7 @@ use std::collections::BTreeMap;
 ///
 /// # Errors
 /// A missing permission.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<SignOnView, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -40,6 +41,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<SignOnView, Error>
 /// # Errors
 /// A missing permission, also one that an org role would give; [`Error::Invalid`] with the fields of [`SignOnBody`];
 /// [`Error::Unconfirmed`] with whom it moves and what that makes impossible.
+#[tracing::instrument(skip_all)]
 pub async fn save(
     system: &System,
     caller: &Caller,
@@ -53,6 +55,7 @@ pub async fn save(
 ///
 /// # Errors
 /// As [`save`].
+#[tracing::instrument(skip_all)]
 pub async fn edit(
     system: &System,
     caller: &Caller,

@@ -65,6 +65,7 @@ impl Identity {
 /// [`Error::NotFound`] for an unknown provider or invitation; [`Error::Conflict`], in words, where the address of an unknown
 /// account isn't verified, where it isn't allowed, where it belongs to another account there or perhaps to another login here,
 /// and where no organization has the person.
+#[tracing::instrument(skip_all)]
 pub async fn sign_in(
     system: &System,
     identity: Identity,

@@ -9,6 +9,7 @@ use governance::event::{Actor, Happening};
 ///
 /// # Errors
 /// [`Error::Conflict`] where none is linked.
+#[tracing::instrument(skip_all)]
 pub async fn unlink(system: &System, email: &str) -> Result<(), Error> {
     let email = email.trim().to_lowercase();
     let none = || Error::Conflict(t!(single_sign_on.nothing_linked, email));

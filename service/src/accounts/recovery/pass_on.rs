@@ -22,6 +22,7 @@ use governance::wire::accounts::PasswordLink;
 /// [`Error::TokenForbidden`], a missing permission, also one that the member has, [`Error::OwnersOnly`] for an owner,
 /// [`Error::NotFound`]; [`Error::Conflict`] for oneself, for someone deactivated, where the login belongs to another
 /// organization, too, for someone who has a provider and no password, and where passwords are turned off.
+#[tracing::instrument(skip_all)]
 pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<PasswordLink, Error> {
     caller.in_person(t!(errors.create_password_links))?;
     password::allowed(system)?;
@@ -44,6 +45,7 @@ pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<
 ///
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Conflict`] where passwords are turned off.
+#[tracing::instrument(skip_all)]
 pub async fn link_by_administrator(system: &System, email: &str) -> Result<PasswordLink, Error> {
     password::allowed(system)?;
     let tx = system.store.write().await?;

@@ -19,6 +19,7 @@ use std::net::IpAddr;
 /// # Errors
 /// [`Error::Conflict`] where no mail server is configured or passwords are turned off, [`Error::Invalid`] with the field `email`,
 /// [`Error::TooMany`].
+#[tracing::instrument(skip_all)]
 pub async fn request(system: &System, email: &str, from: IpAddr) -> Result<(), Error> {
     password::allowed(system)?;
     if system.mail_from().is_none() {

@@ -14,6 +14,7 @@ use secrecy::SecretString;
 ///
 /// # Errors
 /// [`Error::NotFound`] where the link doesn't work, or no longer.
+#[tracing::instrument(skip_all)]
 pub async fn show(system: &System, secret: &str) -> Result<String, Error> {
     Ok(standing(&system.store.read().await?, system, secret).await?.1.email)
 }
@@ -24,6 +25,7 @@ pub async fn show(system: &System, secret: &str) -> Result<String, Error> {
 /// # Errors
 /// [`Error::NotFound`] as [`show`]; [`Error::Invalid`] with the field `password`; [`Error::Conflict`] where the password was
 /// changed at the same time, and where passwords are turned off.
+#[tracing::instrument(skip_all)]
 pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Result<(), Error> {
     password::allowed(system)?;
     let email = show(system, secret).await?;

@@ -8,7 +8,7 @@ mod patterns;
 #[cfg(test)]
 mod tests;
 
-use crate::Error;
+use crate::{Error, OrInternal};
 use governance::FieldErrors;
 use governance::action::ActionBody;
 use governance::payload::Payload;
@@ -53,19 +53,15 @@ impl SchemaChecker {
     }
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
-        let permit = self.0.clone().acquire_owned().await.map_err(Error::internal)?;
+        let permit = self.0.clone().acquire_owned().await.or_internal()?;
         let (sender, result) = oneshot::channel();
         let work = move || {
             // The thread holds the permit, because it goes on when the caller hangs up.
             let _permit = permit;
             let _ = sender.send(work());
         };
-        std::thread::Builder::new()
-            .name("schema".into())
-            .stack_size(STACK_BYTES)
-            .spawn(work)
-            .map_err(Error::internal)?;
-        result.await.map_err(Error::internal)
+        std::thread::Builder::new().name("schema".into()).stack_size(STACK_BYTES).spawn(work).or_internal()?;
+        result.await.or_internal()
     }
 }
 

@@ -6,10 +6,10 @@
 //! takes the apostrophe off where one of these follows it, or asks for another format.
 
 use super::{Span, Writer, within};
-use crate::Error;
 use crate::audit::filter::Scene;
 use crate::store::Tx;
 use crate::store::log::Criteria;
+use crate::{Error, OrInternal};
 use governance::ids::{ClusterId, EnvironmentId, MemberId, ProjectId};
 use governance::policy::{Place, Scope};
 use governance::wire::events::EventView;
@@ -93,9 +93,9 @@ impl Writer for Csv {
 pub(crate) fn written<R: IntoIterator<Item: AsRef<[u8]>>>(rows: impl IntoIterator<Item = R>) -> Result<Vec<u8>, Error> {
     let mut table = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(Vec::new());
     for row in rows {
-        table.write_record(row).map_err(Error::internal)?;
+        table.write_record(row).or_internal()?;
     }
-    table.into_inner().map_err(Error::internal)
+    table.into_inner().or_internal()
 }
 
 /// A cell that no spreadsheet takes for a formula.

@@ -11,7 +11,7 @@ use crate::audit::key::signing_key;
 use crate::store::Tx;
 use crate::store::audit::{self, Unsound};
 use crate::store::log::Criteria;
-use crate::{Error, System};
+use crate::{Error, OrInternal, System};
 use governance::audit::{self as chain, Chain, Checkpoint, Fault, Format, Header, SigningKey};
 use governance::ids::OrganizationId;
 use std::collections::BTreeSet;
@@ -118,7 +118,7 @@ impl Writer for Jsonl {
     }
 
     async fn lines(&mut self, tx: &Tx, span: Span) -> Result<Vec<u8>, Error> {
-        let number = |sequence: i64| u64::try_from(sequence).map_err(Error::internal);
+        let number = |sequence: i64| u64::try_from(sequence).or_internal();
         let (after, through) = (number(span.after)?, number(span.through)?);
         let shown: BTreeSet<i64> = match &self.criteria {
             Some(criteria) => {

@@ -13,7 +13,7 @@ use super::filter::Scene;
 use crate::store::events::tell;
 use crate::store::log::{self, Criteria};
 use crate::store::{Store, Tx, facts, organizations};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use governance::Permission;
 use governance::event::Happening;
 use jsonl::Proof;
@@ -121,6 +121,7 @@ enum Next {
 /// # Errors
 /// A missing permission; [`Error::Conflict`] for a verifiable one where there is no key to sign it with, or of a log that
 /// does not hold and was never signed.
+#[tracing::instrument(skip_all)]
 pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Format) -> Result<Export, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     let proof = match format {
@@ -140,14 +141,14 @@ pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Fo
     let exported = Happening::AuditExported {
         format: format.title().to_owned(),
         filter: says.clone(),
-        through: u64::try_from(through).map_err(Error::internal)?,
+        through: u64::try_from(through).or_internal()?,
     };
     tell(&tx, system, caller, t!(subjects.audit_log).to_owned(), exported).await?;
     let (writer, through): (Box<dyn Writer>, i64) = match proof {
         None => (Box::new(csv::Csv::new(scene, criteria)), through),
         Some(proof) => {
             let end = proof.end(&tx, system).await?;
-            let through = i64::try_from(end.head.sequence).map_err(Error::internal)?;
+            let through = i64::try_from(end.head.sequence).or_internal()?;
             let named = (organization.name, says);
             (Box::new(jsonl::Jsonl::new(system, scene, criteria, named, end)), through)
         }

@@ -2,7 +2,7 @@
 
 use crate::store::executions::{self, Due, Execution};
 use crate::store::{executors, organizations, requests};
-use crate::{Error, System};
+use crate::{Error, OrInternal, System};
 use governance::execution::ExecutionState;
 use governance::ids::ClaimId;
 use governance::wire::accounts::OrganizationRef;
@@ -105,6 +105,6 @@ impl Claimed<'_> {
             limit_minutes: execution.limit_minutes,
         };
         let Facts { directory, roster, .. } = self.facts;
-        execution_event(&handover, organization, directory, roster, system.base_url()).map_err(Error::internal)
+        execution_event(&handover, organization, directory, roster, system.base_url()).or_internal()
     }
 }

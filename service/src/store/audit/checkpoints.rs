@@ -1,8 +1,8 @@
 //! What was signed.
 
-use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::audit_checkpoints as table;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Chain, Checkpoint, Fault, FaultKind, KeyId, SigningKey};
 use governance::ids::OrganizationId;
@@ -22,7 +22,7 @@ pub async fn signed_within(
     through: u64,
     key: Option<KeyId>,
 ) -> Result<Result<Vec<Checkpoint>, Fault>, Error> {
-    let number = |sequence: u64| i64::try_from(sequence).map_err(Error::internal);
+    let number = |sequence: u64| i64::try_from(sequence).or_internal();
     let mut query = of(organization).filter(C::Sequence.gt(number(after)?)).filter(C::Sequence.lte(number(through)?));
     if let Some(key) = key {
         query = query.filter(C::Key.eq(key.to_string()));
@@ -50,7 +50,7 @@ pub async fn newest_signed_by(
     key: KeyId,
     through: u64,
 ) -> Result<Result<Option<Checkpoint>, Fault>, Error> {
-    let through = i64::try_from(through).map_err(Error::internal)?;
+    let through = i64::try_from(through).or_internal()?;
     let newest = of(organization).filter(C::Key.eq(key.to_string())).filter(C::Sequence.lte(through));
     Ok(newest.order_by_desc(C::Sequence).limit(1).one(&**tx).await?.map(checkpoint).transpose())
 }
@@ -65,7 +65,7 @@ pub async fn any_signed(tx: &Tx) -> Result<bool, Error> {
 /// Signs a place of a log that was verified. What the same key signed before stays as it was.
 pub async fn sign(tx: &Tx, chain: &Chain, key: &SigningKey, now: Timestamp) -> Result<Checkpoint, Error> {
     let (organization, sequence) = (chain.organization(), chain.sequence());
-    let id = (organization.0, i64::try_from(sequence).map_err(Error::internal)?, key.public().id().to_string());
+    let id = (organization.0, i64::try_from(sequence).or_internal()?, key.public().id().to_string());
     if let Some(Ok(before)) = table::Entity::find_by_id(id).one(&**tx).await?.map(checkpoint)
         && before.hash == chain.hash()
     {
@@ -74,7 +74,7 @@ pub async fn sign(tx: &Tx, chain: &Chain, key: &SigningKey, now: Timestamp) -> R
     let signed = Checkpoint::sign(organization, sequence, chain.hash(), whole(now), key);
     let row = table::ActiveModel {
         organization_id: Set(organization.0),
-        sequence: Set(i64::try_from(sequence).map_err(Error::internal)?),
+        sequence: Set(i64::try_from(sequence).or_internal()?),
         hash: Set(signed.hash.to_string()),
         at: Set(signed.at),
         key: Set(signed.key.to_string()),

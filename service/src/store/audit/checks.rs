@@ -1,9 +1,9 @@
 //! How far an organization's log is verified. Whoever can write to the database can change this, too;
 //! so the checkpoints, and a sweep from the first event on, say what counts.
 
-use crate::Error;
 use crate::store::entities::audit_checks as table;
 use crate::store::{Tx, json};
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Fault, Hash};
 use governance::ids::OrganizationId;
@@ -63,7 +63,7 @@ fn read(row: table::Model) -> Option<Check> {
 
 /// Keeps what is known.
 pub async fn save_check(tx: &Tx, organization: OrganizationId, check: &Check) -> Result<(), Error> {
-    let number = |sequence: u64| i64::try_from(sequence).map_err(Error::internal);
+    let number = |sequence: u64| i64::try_from(sequence).or_internal();
     let row = table::ActiveModel {
         organization_id: Set(organization.0),
         sequence: Set(number(check.sequence)?),

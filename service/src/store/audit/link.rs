@@ -3,7 +3,7 @@
 use super::{entry, hash_of};
 use crate::store::Tx;
 use crate::store::entities::events;
-use crate::{Error, secret};
+use crate::{Error, OrInternal, secret};
 use governance::audit::{Hash, link};
 use governance::ids::OrganizationId;
 
@@ -25,7 +25,7 @@ pub async fn link_new(
     };
     for row in &mut *rows {
         row.salt = Some(Hash(secret::key()).to_string());
-        hash = link(hash, entry(row).map_err(Error::internal)?.digest());
+        hash = link(hash, entry(row).or_internal()?.digest());
         row.hash = hash.to_string();
     }
     Ok(())

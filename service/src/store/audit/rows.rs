@@ -2,9 +2,9 @@
 //! itself, and what cannot be read is a fault of that row.
 
 use super::row;
-use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::{events, organizations};
+use crate::{Error, OrInternal};
 use events::Column as C;
 use governance::audit::{Fault, FaultKind, Hash, Row};
 use governance::ids::OrganizationId;
@@ -22,7 +22,7 @@ pub async fn rows_after(
 ) -> Result<Vec<Result<Row, Fault>>, Error> {
     let query = events::Entity::find()
         .filter(C::OrganizationId.eq(organization.0))
-        .filter(C::Sequence.gt(i64::try_from(after).map_err(Error::internal)?))
+        .filter(C::Sequence.gt(i64::try_from(after).or_internal()?))
         .order_by_asc(C::Sequence)
         .limit(limit)
         .build(tx.get_database_backend());
@@ -89,5 +89,5 @@ pub async fn event_count(tx: &Tx, organization: OrganizationId) -> Result<u64, E
         .into_tuple()
         .one(&**tx)
         .await?;
-    count.ok_or(Error::NotFound(t!(errors.organization)))?.try_into().map_err(Error::internal)
+    count.ok_or(Error::NotFound(t!(errors.organization)))?.try_into().or_internal()
 }

@@ -1,8 +1,8 @@
 //! Follows the log, and compares it with what was signed.
 
 use super::{event_count, hash_of, known_keys, load_check, newest_signed, rows_after, sign, signed_within};
-use crate::Error;
 use crate::store::Tx;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::audit::{Chain, Checkpoint, Fault, FaultKind, Hash, Keys, LOOK_AHEAD, Row, SigningKey};
 use governance::ids::OrganizationId;
@@ -171,7 +171,7 @@ pub async fn verified_head(tx: &Tx, organization: OrganizationId, keys: &Keys) -
 }
 
 async fn stands(tx: &Tx, organization: OrganizationId, sequence: u64, hash: Hash) -> Result<bool, Error> {
-    let sequence = i64::try_from(sequence).map_err(Error::internal)?;
+    let sequence = i64::try_from(sequence).or_internal()?;
     Ok(hash_of(tx, organization, sequence).await? == Some(hash))
 }
 

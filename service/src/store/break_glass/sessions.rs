@@ -1,8 +1,8 @@
 //! One session: its start, its end, and what a member's earlier ones say.
 
 use super::{C, StoredSession, json, kept, of, over, rows, session};
-use crate::Error;
 use crate::store::{Tx, events};
+use crate::{Error, OrInternal};
 use governance::break_glass::{Limits, Owed, Past, Session, Step};
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
 use governance::{Facts, Timestamp};
@@ -50,7 +50,7 @@ pub async fn past(
     let unreviewed: Vec<Session> = unreviewed.iter().map(session).collect::<Result<_, _>>()?;
     Ok(Past {
         last_end: last.map(|session| session.until()),
-        this_month: u32::try_from(this_month).map_err(Error::internal)?,
+        this_month: u32::try_from(this_month).or_internal()?,
         owed: unreviewed.iter().filter_map(|session| Owed::by(session, limits, at)).collect(),
     })
 }

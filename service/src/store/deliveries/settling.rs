@@ -1,8 +1,8 @@
 //! Where deliveries stand after an attempt, or after what somebody did.
 
 use super::{C, delivery_attempts, rows};
-use crate::Error;
 use crate::store::Tx;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{DeliveryId, WebhookId};
 use messages::webhooks::{AttemptView, DeliveryState};
@@ -63,7 +63,7 @@ pub async fn settle(
 }
 
 fn signed(number: u32) -> Result<i32, Error> {
-    i32::try_from(number).map_err(Error::internal)
+    i32::try_from(number).or_internal()
 }
 
 /// Cancels what waits for a webhook.
@@ -109,7 +109,7 @@ pub async fn dead_in_a_row(tx: &Tx, webhook: WebhookId, limit: u64) -> Result<u6
         .all(&**tx)
         .await?;
     let dead = ended.iter().take_while(|state| *state == DeliveryState::Dead.key()).count();
-    u64::try_from(dead).map_err(Error::internal)
+    u64::try_from(dead).or_internal()
 }
 
 /// Deletes up to `limit` deliveries from before an instant that no longer wait, and returns how many.

@@ -1,10 +1,10 @@
 //! What becomes of an execution by what happens to its request.
 
 use super::{C, Execution, lock, of_request, rows, to_row, update};
-use crate::Error;
 use crate::store::entities::requests;
 use crate::store::requests::LoadedRequest;
 use crate::store::{Tx, executors};
+use crate::{Error, OrInternal};
 use governance::event::Happening;
 use governance::execution::{Charge, ExecutionState, GivenUp};
 use governance::ids::{ExecutionId, ExecutorId, OrganizationId, RequestId};
@@ -131,7 +131,7 @@ pub async fn withdraw_given_up(tx: &Tx, charge: &Charge) -> Result<(), Error> {
         .filter(requests::Column::Id.is_in(unclaimed));
     let actions: Vec<(Uuid, String)> = query.into_tuple().all(&**tx).await?;
     for (request, action) in actions {
-        if !charge.carries_out(action.parse::<Action>().map_err(Error::internal)?) {
+        if !charge.carries_out(action.parse::<Action>().or_internal()?) {
             withdraw(tx, RequestId(request)).await?;
         }
     }

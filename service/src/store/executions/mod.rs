@@ -16,7 +16,7 @@ pub use taking::{Due, due, postpone, take};
 
 use super::entities::executions as rows;
 use super::json;
-use crate::Error;
+use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::Timestamp;
 use governance::execution::{Course, ExecutionState, GivenUp};
@@ -136,8 +136,8 @@ fn to_row(execution: &Execution) -> Result<rows::Model, Error> {
         host: execution.host,
         url: execution.url,
         state: execution.state.word().to_owned(),
-        attempts: i32::try_from(execution.attempts).map_err(Error::internal)?,
-        limit_minutes: i32::try_from(execution.limit_minutes).map_err(Error::internal)?,
+        attempts: i32::try_from(execution.attempts).or_internal()?,
+        limit_minutes: i32::try_from(execution.limit_minutes).or_internal()?,
         claim_id: execution.claim.map(|id| id.0),
         callback_hash: execution.callback_hash,
         body: execution.body,

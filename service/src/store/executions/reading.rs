@@ -1,9 +1,9 @@
 //! Looking at executions, and writing what was locked.
 
 use super::{C, Execution, of_row, rows, to_row};
-use crate::Error;
 use crate::store::entities::requests;
 use crate::store::{Attached, Tx, actions};
+use crate::{Error, OrInternal};
 use governance::Action;
 use governance::ids::{ExecutionId, ExecutorId, RequestId};
 use governance::wire::requests::RequestRef;
@@ -53,7 +53,7 @@ pub async fn of_executor(tx: &Tx, id: ExecutorId, limit: u64) -> Result<Vec<(Nam
     let found = query.all(&**tx).await?;
     let named = requests::Entity::find().filter(requests::Column::Id.is_in(found.iter().map(|row| row.request_id)));
     let named = named.all(&**tx).await?.into_iter().map(|row| {
-        let number = u64::try_from(row.number).map_err(Error::internal)?;
+        let number = u64::try_from(row.number).or_internal()?;
         let request = RequestRef { id: RequestId(row.id), number };
         let (action, definition) = actions::meant(&row.action, row.action_definition.as_deref())?;
         Ok((row.id, Named { request, action, verb: definition.verb.into_owned(), target: row.target_name }))

@@ -8,7 +8,7 @@ pub(in crate::store) use snapshot::{OptOuts, opt_outs, snapshot_for_change};
 
 use super::entities::organizations;
 use super::{Tx, json};
-use crate::Error;
+use crate::{Error, OrInternal};
 use chrono::TimeDelta;
 use governance::break_glass::{Limits, Sessions};
 use governance::ids::OrganizationId;
@@ -106,7 +106,7 @@ fn settings_of(row: &organizations::Model) -> Result<Settings, Error> {
             shortest: TimeDelta::seconds(row.session_shortest_seconds),
             longest: TimeDelta::seconds(row.session_longest_seconds),
             pause: TimeDelta::seconds(row.session_pause_seconds),
-            a_month: u32::try_from(row.sessions_a_month).map_err(Error::internal)?,
+            a_month: u32::try_from(row.sessions_a_month).or_internal()?,
             review_due: TimeDelta::seconds(row.review_due_seconds),
             review_blocks: row.review_blocks,
             require_step_up: row.session_step_up,

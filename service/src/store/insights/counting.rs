@@ -1,10 +1,10 @@
 //! Counting events, a piece of a log at a time.
 
 use super::{expired_part, pair_part};
-use crate::Error;
 use crate::store::entities::insight_requests::{ActiveModel as RequestRow, Entity as Requests};
 use crate::store::entities::{events, insight_days as days, insight_progress as progress, organizations};
 use crate::store::{Tx, json};
+use crate::{Error, OrInternal};
 use chrono::NaiveDate;
 use governance::event::EventKind;
 use governance::ids::{MemberId, OrganizationId, ProjectId, RequestId};
@@ -215,8 +215,8 @@ fn request_row(
         part_id: Set(part),
         day: Set(day),
         request_id: Set(id.0),
-        review_seconds: Set(review_seconds.map(i64::try_from).transpose().map_err(Error::internal)?),
-        decision_seconds: Set(i64::try_from(decision_seconds).map_err(Error::internal)?),
+        review_seconds: Set(review_seconds.map(i64::try_from).transpose().or_internal()?),
+        decision_seconds: Set(i64::try_from(decision_seconds).or_internal()?),
     })
 }
 

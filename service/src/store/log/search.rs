@@ -12,10 +12,10 @@
 //! `service/benches/audit.rs` measures searches, and `service/tests/audit_plans.rs` checks how both databases run them.
 
 use super::Cursor;
-use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::events;
 use crate::store::search::{common, patterns};
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::event::EventKind;
 use governance::ids::{BreakGlassSessionId, MemberId, OrganizationId, RequestId};
@@ -92,7 +92,7 @@ pub(super) async fn find(
     };
     let query = select(organization, criteria, &Part { after, end, limit: limit + 1 });
     let mut rows = super::rows::read(tx, &query).await?;
-    let wanted = usize::try_from(limit).map_err(Error::internal)?;
+    let wanted = usize::try_from(limit).or_internal()?;
     let more = rows.len() > wanted;
     rows.truncate(wanted);
     let cursor = |row: &events::Model| Cursor::of(criteria, row.at, row.sequence);

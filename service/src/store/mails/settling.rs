@@ -1,8 +1,8 @@
 //! Where mails stand after an attempt, or after what somebody did.
 
 use super::{C, DROPPED, FAILED, SENT, WAITING, rows};
-use crate::Error;
 use crate::store::Tx;
+use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{MemberId, OrganizationId};
 use sea_orm::sea_query::Expr;
@@ -32,7 +32,7 @@ pub async fn settle(tx: &Tx, id: Uuid, number: u32, now: Now, error: Option<&str
         .col_expr(C::LastError, Expr::value(error.map(str::to_owned)))
         .filter(C::Id.eq(id))
         .filter(C::State.eq(WAITING))
-        .filter(C::Attempts.eq(i32::try_from(number).map_err(Error::internal)?))
+        .filter(C::Attempts.eq(i32::try_from(number).or_internal()?))
         .exec(&**tx)
         .await?;
     Ok(())

@@ -21,8 +21,8 @@ pub use upkeep::{
 
 use super::entities::{events, notifications};
 use super::{CHUNK, Tx, mails};
-use crate::Error;
 use crate::blocking::blocking_if_many;
+use crate::{Error, OrInternal};
 use governance::audience::{Waiting, audience};
 use governance::event::{EventKind, NotificationKind};
 use governance::ids::{EventId, MemberId, OrganizationId, RequestId};
@@ -148,7 +148,7 @@ pub async fn settle(
     ended: bool,
 ) -> Result<(), Error> {
     tx.changed(about.organization);
-    let limit = u64::try_from(AT_ONCE + 1).map_err(Error::internal)?;
+    let limit = u64::try_from(AT_ONCE + 1).or_internal()?;
     let open = match waiting.on.len() {
         ..=AT_ONCE => open_of(tx, about.request, None, limit).await?,
         _ => BTreeSet::new(),

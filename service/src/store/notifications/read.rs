@@ -2,7 +2,7 @@
 
 use super::super::entities::{events, notifications, requests};
 use super::super::{Tx, actions, alerts, facts, json, superseding};
-use crate::{Caller, Error, System};
+use crate::{Caller, Error, OrInternal, System};
 use chrono::DateTime;
 use governance::event::{Deed, Happening, Notice, NotificationKind};
 use governance::ids::{MemberId, NotificationId, RequestId};
@@ -219,7 +219,7 @@ fn notified(system: &System, request: &requests::Model) -> Result<NotifiedReques
     let (action, definition) = actions::meant(&request.action, request.action_definition.as_deref())?;
     Ok(NotifiedRequest {
         id: RequestId(request.id),
-        number: u64::try_from(request.number).map_err(Error::internal)?,
+        number: u64::try_from(request.number).or_internal()?,
         action,
         verb: definition.verb.into_owned(),
         target: request.target_name.clone(),

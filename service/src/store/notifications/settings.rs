@@ -3,7 +3,7 @@
 use super::super::Tx;
 use super::super::entities::{muted_notifications as muted, quiet_hours, unmailed_notifications as unmailed};
 use super::super::facts::{OptOuts, opt_outs, snapshot};
-use crate::{Caller, Error};
+use crate::{Caller, Error, OrInternal};
 use governance::event::{NotificationKind, QuietHours};
 use governance::ids::{MemberId, OrganizationId};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
@@ -64,8 +64,8 @@ pub async fn set_unmailed(tx: &Tx, caller: &Caller, kinds: &BTreeSet<Notificatio
 /// When a member wants no email.
 pub async fn quiet_hours_of(tx: &Tx, member: MemberId) -> Result<Option<QuietHours>, Error> {
     let Some(row) = quiet_hours::Entity::find_by_id(member.0).one(&**tx).await? else { return Ok(None) };
-    let hour = |hour: i32| u8::try_from(hour).map_err(Error::internal);
-    let zone = row.timezone.parse().map_err(Error::internal)?;
+    let hour = |hour: i32| u8::try_from(hour).or_internal();
+    let zone = row.timezone.parse().or_internal()?;
     let hours = QuietHours::new("quietHours", hour(row.from_hour)?, hour(row.to_hour)?, zone);
     hours.map(Some).map_err(|_| Error::internal("quiet hours that cannot be"))
 }

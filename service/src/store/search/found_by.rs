@@ -1,9 +1,9 @@
 //! What a request is found by beside its own columns: where it stands, the policies that matched it,
 //! and while it is recorded as pending the enforced ones that it waits for. Written with the request.
 
-use crate::Error;
 use crate::store::Tx;
 use crate::store::entities::{pending_policies, request_places, request_policies};
+use crate::{Error, OrInternal};
 use governance::ids::{OrganizationId, TemplateId};
 use governance::policy::Place;
 use governance::request::{Request, StateName};
@@ -19,7 +19,7 @@ pub async fn insert(
     request: &Request,
     directory: &Directory,
 ) -> Result<(), Error> {
-    let number = i64::try_from(request.number).map_err(Error::internal)?;
+    let number = i64::try_from(request.number).or_internal()?;
     let places = request.places(directory).into_iter().filter_map(resource).map(|id| request_places::ActiveModel {
         request_id: Set(request.id.0),
         resource_id: Set(id),
@@ -65,12 +65,12 @@ fn pending(request: &Request) -> Result<BTreeSet<(TemplateId, i32)>, Error> {
     if request.state.name() != StateName::Pending {
         return Ok(BTreeSet::new());
     }
-    let of = |policy: &governance::Policy| Ok((policy.id, i32::try_from(policy.version).map_err(Error::internal)?));
+    let of = |policy: &governance::Policy| Ok((policy.id, i32::try_from(policy.version).or_internal()?));
     request.enforced().map(|matched| of(&matched.policy)).collect()
 }
 
 async fn insert_matched(tx: &Tx, request: &Request) -> Result<(), Error> {
-    let number = i64::try_from(request.number).map_err(Error::internal)?;
+    let number = i64::try_from(request.number).or_internal()?;
     let rows = matched(request).into_iter().map(|policy| request_policies::ActiveModel {
         request_id: Set(request.id.0),
         policy_id: Set(policy.0),

@@ -22,6 +22,7 @@ use std::iter;
 /// # Errors
 /// A missing permission, [`Error::OwnersOnly`], [`Error::TokenForbidden`]; [`Error::Invalid`] with the fields of
 /// [`ScimBody`]; [`Error::Conflict`] where the key created a token before.
+#[tracing::instrument(skip_all)]
 pub async fn connect(
     system: &System,
     caller: &Caller,
@@ -56,6 +57,7 @@ pub async fn connect(
 /// # Errors
 /// A missing permission, [`Error::OwnersOnly`], [`Error::TokenForbidden`]; [`Error::Invalid`] with the field `provider`;
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn disconnect(system: &System, caller: &Caller, provider: Option<&str>) -> Result<(), Error> {
     let (tx, _) = as_owner(system, caller).await?;
     let all = connections::of_organization(&tx, caller.organization).await?;

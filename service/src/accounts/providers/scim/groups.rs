@@ -11,6 +11,7 @@ use governance::scim::Group;
 use uuid::Uuid;
 
 /// Groups, the oldest first.
+#[tracing::instrument(skip_all)]
 pub async fn find(
     system: &System,
     client: &Client,
@@ -25,6 +26,7 @@ pub async fn find(
 ///
 /// # Errors
 /// [`Error::Invalid`]; [`Error::Conflict`] where another group has the name.
+#[tracing::instrument(skip_all)]
 pub async fn create(system: &System, client: &Client, group: &Group) -> Result<Resource<Group>, Error> {
     let change = Change::begin(system, client).await?;
     let group = change.new_resource(group.clone());
@@ -35,6 +37,7 @@ pub async fn create(system: &System, client: &Client, group: &Group) -> Result<R
 ///
 /// # Errors
 /// [`Error::NotFound`], those of `edit`, and those of [`create`].
+#[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
     client: &Client,
@@ -51,6 +54,7 @@ pub async fn update(
 ///
 /// # Errors
 /// [`Error::NotFound`].
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
     let change = Change::begin(system, client).await?;
     let before = load(&change, id).await?;

@@ -51,6 +51,7 @@ pub struct Client {
 ///
 /// # Errors
 /// [`Error::Unauthenticated`], also where the server no longer has the provider.
+#[tracing::instrument(skip_all)]
 pub async fn authenticate(system: &System, token: &str) -> Result<Client, Error> {
     let found = connections::by_hash(&system.store.read().await?, &secret::fingerprint(token)).await?;
     let connection = found.ok_or(Error::Unauthenticated)?;

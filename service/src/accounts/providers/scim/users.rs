@@ -8,6 +8,7 @@ use governance::scim::User;
 use uuid::Uuid;
 
 /// Users, the oldest first.
+#[tracing::instrument(skip_all)]
 pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Result<Vec<Resource<User>>, Error> {
     let found = users::find(&system.store.read().await?, client.connection.id, lookup).await?;
     Ok(found.into_iter().map(|user| user.resource).collect())
@@ -18,6 +19,7 @@ pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Resul
 /// # Errors
 /// [`Error::Invalid`], also where the last owner would be deactivated; [`Error::Conflict`] where another user has the name
 /// or the address.
+#[tracing::instrument(skip_all)]
 pub async fn create(system: &System, client: &Client, user: &User) -> Result<Resource<User>, Error> {
     let change = Change::begin(system, client).await?;
     let active = user.active.unwrap_or(true);
@@ -29,6 +31,7 @@ pub async fn create(system: &System, client: &Client, user: &User) -> Result<Res
 ///
 /// # Errors
 /// [`Error::NotFound`], those of `edit`, and those of [`create`].
+#[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
     client: &Client,
@@ -47,6 +50,7 @@ pub async fn update(
 ///
 /// # Errors
 /// [`Error::NotFound`]; [`Error::Invalid`] for the last owner.
+#[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
     let change = Change::begin(system, client).await?;
     let mut user = StoredUser { active: false, ..load(&change, id).await? };

@@ -1,10 +1,10 @@
 //! Reading what changed about unfinished requests.
 
 use super::{All, Answers, Frozen, Newest, Policies, Unfinished};
-use crate::Error;
 use crate::store::entities::{events, organizations, pending_policies, policy_versions, requests, reviews};
 use crate::store::search::common;
 use crate::store::{CHUNK, Tx, facts, json};
+use crate::{Error, OrInternal};
 use governance::ids::{MemberId, OrganizationId, RequestId, TemplateId};
 use governance::policy::{Approval, Policy};
 use governance::{Action, StateName, Timestamp};
@@ -209,7 +209,7 @@ async fn policies(tx: &Tx, frozen: Vec<Frozen>) -> Result<Vec<(Frozen, Arc<Polic
             any.add(of_policy.add(policy_versions::Column::Version.eq(*version)))
         });
         for row in policy_versions::Entity::find().filter(any).all(&**tx).await? {
-            let (id, version) = (TemplateId(row.policy_id), u32::try_from(row.version).map_err(Error::internal)?);
+            let (id, version) = (TemplateId(row.policy_id), u32::try_from(row.version).or_internal()?);
             let policy = Policy { id, version, template: json::read(&row.template)? };
             found.push(((id, row.version), Arc::new(policy)));
         }

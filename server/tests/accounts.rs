@@ -8,7 +8,7 @@ use governance::wire::directory::InvitationBody;
 use serde_json::json;
 use service::Caller;
 use service::accounts::{invitations, setup};
-use service::mail::sending::{self, Parcel};
+use service::outbox::{AccountMails, Outbox, OutgoingMail};
 
 /// Posts a form of the page at `page`, which then comes back or leads on.
 async fn submit(browser: &TestServer, page: &str, form: &str, fields: &[(&str, &str)]) -> TestResponse {
@@ -156,8 +156,8 @@ async fn mailing() -> (Site, Caller) {
 
 /// The letters that are due, each with its first link.
 async fn letters(site: &Site) -> Vec<(String, String)> {
-    let parcels = sending::take(&site.system).await.unwrap();
-    let letter = |parcel: &Parcel| {
+    let parcels = AccountMails.lease_due(&site.system, &[]).await.unwrap();
+    let letter = |parcel: &OutgoingMail| {
         let text = &parcel.letter.text;
         let link = text.split_whitespace().find_map(|word| word.strip_prefix(site.system.base_url()));
         (parcel.letter.subject.clone(), link.unwrap().to_owned())

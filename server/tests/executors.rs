@@ -18,8 +18,9 @@ use governance::wire::executors::{ExecutorBody, ExecutorCreated};
 use governance::wire::requests::{OpenBody, PayloadBody, RequestView, TargetBody};
 use messages::outgoing::{Message, WebhookSecret};
 use serde_json::{Value, json};
-use server::outgoing::{Sender, executions};
-use service::executors::sending;
+use server::outgoing::Sender;
+use server::workers::outbox::{self, Transport};
+use service::outbox::{Executions, Outbox};
 use service::{Caller, directory, executors, requests};
 use tokio::net::TcpListener;
 use tokio::time::timeout;
@@ -126,10 +127,9 @@ impl Scene {
     /// One round of the worker.
     async fn round(&self) {
         let sender = Sender::new(self.site.system.egress());
-        for due in sending::due(&self.site.system).await.unwrap() {
-            let Some(handout) = sending::step(&self.site.system, due).await else { continue };
-            let attempt = sender.send(&self.site.system, handout.outgoing()).await;
-            sending::settle(&self.site.system, &handout, &attempt).await.unwrap();
+        for handout in Executions.lease_due(&self.site.system, &[]).await.unwrap() {
+            let attempt = sender.send(&self.site.system, &handout).await;
+            Executions.settle(&self.site.system, &handout, &attempt).await.unwrap();
         }
     }
 
@@ -272,7 +272,8 @@ async fn who_never_reports_is_too_late_after_the_time_limit() {
 async fn the_worker_sends_what_is_approved_once_however_slow_the_receiver() {
     let scene = scene("/slow").await;
     let closing = CancellationToken::new();
-    let run = || executions::run(scene.site.system.clone(), Sender::new(scene.site.system.egress()), closing.clone());
+    let run =
+        || outbox::run(Executions, Sender::new(scene.site.system.egress()), scene.site.system.clone(), closing.clone());
     let workers = [tokio::spawn(run()), tokio::spawn(run())];
     let request = scene.open().await;
     let acknowledged = async {
@@ -316,7 +317,8 @@ async fn a_hanging_executor_delays_no_other() {
     executors::create(system, owner, serde_json::from_value(executor).unwrap(), None).await.unwrap();
     let body = serde_json::from_value(json!({ "action": "cluster.restart", "target": { "cluster": "eu-1" } })).unwrap();
     let request = requests::open(system, owner, body, None).await.unwrap().request;
-    let worker = tokio::spawn(executions::run(system.clone(), Sender::new(system.egress()), CancellationToken::new()));
+    let worker =
+        tokio::spawn(outbox::run(Executions, Sender::new(system.egress()), system.clone(), CancellationToken::new()));
     let acknowledged = async {
         while scene.stands(&request).await.1 != ExecutionState::Acknowledged {
             tokio::time::sleep(Duration::from_millis(50)).await;

@@ -8,10 +8,13 @@ use crate::site::{Site, config, site_with};
 use axum::http::StatusCode;
 use chrono::TimeDelta;
 use governance::wire::directory::InvitationBody;
-use server::mail::{self, Mailing};
+use server::mail::Mailing;
+use server::workers::outbox;
 use service::Caller;
+use service::System;
 use service::accounts::invitations;
 use service::mail::{overview, test};
+use service::outbox::{AccountMails, Mails};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
@@ -25,11 +28,19 @@ async fn site(url: &str) -> (Site, Caller) {
     (site, owner)
 }
 
+async fn run_mail_outboxes(system: System, mailing: Mailing, closing: CancellationToken) {
+    tokio::join!(
+        outbox::run(AccountMails, mailing.clone(), system.clone(), closing.clone()),
+        outbox::run(Mails::Urgent, mailing.clone(), system.clone(), closing.clone()),
+        outbox::run(Mails::Ordinary, mailing, system, closing),
+    );
+}
+
 /// Lets the worker send until this holds.
 async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
     let mailing = Mailing::of(&site.state.config).unwrap().unwrap();
     let closing = CancellationToken::new();
-    let worker = tokio::spawn(mail::run(site.system.clone(), mailing, closing.clone()));
+    let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailing, closing.clone()));
     let wait = async {
         while !done().await {
             tokio::time::sleep(Duration::from_millis(50)).await;
@@ -197,7 +208,7 @@ async fn a_stalled_recipient_delays_no_other_mail() {
     let (url, heard) = mail_server(0).await;
     let (site, owner) = site(&url).await;
     let mailing = Mailing::of(&site.state.config).unwrap().unwrap();
-    let worker = tokio::spawn(mail::run(site.system.clone(), mailing, CancellationToken::new()));
+    let worker = tokio::spawn(run_mail_outboxes(site.system.clone(), mailing, CancellationToken::new()));
     let until = async |done: &dyn Fn() -> bool| {
         while !done() {
             tokio::time::sleep(Duration::from_millis(50)).await;

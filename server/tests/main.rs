@@ -17,6 +17,7 @@ mod mails;
 mod manual;
 mod operation;
 mod outages;
+mod outbox;
 mod outgoing;
 mod passkeys;
 mod payload;

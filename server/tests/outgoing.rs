@@ -13,8 +13,9 @@ use chrono::TimeDelta;
 use futures::StreamExt;
 use messages::outgoing::{Format, Message, WebhookSecret};
 use messages::webhooks::{DeliveryState, WebhookBody, WebhookCreated};
-use server::outgoing::{self, Sender};
-use service::webhooks::sending;
+use server::outgoing::Sender;
+use server::workers::outbox::{self, Transport};
+use service::outbox::{Outbox, Webhooks};
 use service::{Caller, webhooks};
 use tokio::net::TcpListener;
 use tokio::time::timeout;
@@ -81,9 +82,9 @@ async fn webhook(site: &Site, owner: &Caller, url: &str) -> WebhookCreated {
 async fn tried(site: &Site, owner: &Caller, hook: &WebhookCreated) -> messages::webhooks::DeliveryView {
     let sender = Sender::new(site.system.egress());
     let test = webhooks::test(&site.system, owner, hook.webhook.id).await.unwrap();
-    for delivery in sending::take(&site.system, &[]).await.unwrap() {
-        let attempt = sender.send(&site.system, delivery.outgoing()).await;
-        sending::settle(&site.system, &delivery, &attempt).await.unwrap();
+    for delivery in Webhooks.lease_due(&site.system, &[]).await.unwrap() {
+        let attempt = sender.send(&site.system, &delivery).await;
+        Webhooks.settle(&site.system, &delivery, &attempt).await.unwrap();
     }
     webhooks::delivery(&site.system, owner, test.id).await.unwrap().delivery
 }
@@ -231,7 +232,7 @@ async fn the_worker_sends_what_happens_and_finishes_what_it_began() {
     let hook = webhook(&site, &owner, &format!("{}/ok", receiver.url)).await;
     let closing = CancellationToken::new();
     let sender = Sender::new(site.system.egress());
-    let worker = tokio::spawn(outgoing::run(site.system.clone(), sender, closing.clone()));
+    let worker = tokio::spawn(outbox::run(Webhooks, sender, site.system.clone(), closing.clone()));
     let body = governance::wire::directory::TeamBody { name: "night shift".into(), members: Vec::new() };
     service::directory::teams::create(&site.system, &owner, body, None).await.unwrap();
     let arrived = async {
@@ -260,7 +261,7 @@ async fn hanging_receivers_delay_no_other() {
     }
     let working = webhook(&site, &owner, &format!("{}/ok", receiver.url)).await;
     let sender = Sender::new(site.system.egress());
-    let worker = tokio::spawn(outgoing::run(site.system.clone(), sender, CancellationToken::new()));
+    let worker = tokio::spawn(outbox::run(Webhooks, sender, site.system.clone(), CancellationToken::new()));
     let received = async |path: &str, count: usize| {
         while receiver.received.lock().unwrap().iter().filter(|(called, ..)| called == path).count() < count {
             tokio::time::sleep(Duration::from_millis(50)).await;

@@ -19,9 +19,10 @@
 //! | [`retention`] | how long payloads are kept; removing them |
 //! | [`audit`] | list, export; verification, verify, public key |
 //! | [`insights`] | how long requests wait, as figures, as a table, and the requests behind them |
-//! | [`webhooks`] | create, change, rotate, test, delete; deliveries, retry; sending |
-//! | [`executors`] | create, change, rotate, delete; claiming and sending, callbacks |
-//! | [`mail`] | how email stands, test, retry; sending |
+//! | [`webhooks`] | create, change, rotate, test, delete; deliveries, retry |
+//! | [`executors`] | create, change, rotate, delete; callbacks |
+//! | [`mail`] | how email stands, test, retry |
+//! | [`outbox`] | lease, settle and purge outgoing mails, deliveries and executions |
 //! | [`live`] | following what happens |
 //! | [`search`] | finding anything by a few words |
 //! | [`home`] | set-up steps, recent failures, the caller's follow-ups |
@@ -46,6 +47,7 @@ pub mod caller;
 pub mod clock;
 pub mod copy;
 pub mod delegations;
+mod deprecated;
 pub mod directory;
 pub mod error;
 pub mod executors;
@@ -55,9 +57,9 @@ pub mod insights;
 pub mod live;
 pub mod mail;
 pub mod notifications;
+pub mod outbox;
 pub mod page;
 pub mod policies;
-mod put_off;
 mod rate;
 pub mod replay;
 pub mod requests;

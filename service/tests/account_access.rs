@@ -1,5 +1,6 @@
 //! Getting back into an account, its email address, and mail about who else logs in.
 
+use crate::support::mails::{lease_mails, settle_mail};
 use crate::support::{Cast, PASSWORD, World, field, no, password, secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::Timestamp;
@@ -9,7 +10,7 @@ use messages::mail::Outcome;
 use service::accounts::browsers::{self, Browser};
 use service::accounts::sessions::Record;
 use service::accounts::{email, invitations, is_verified, login, organizations, recovery, sessions};
-use service::mail::sending::{self, Parcel};
+use service::outbox::OutgoingMail;
 use service::{Caller, Error, directory};
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
@@ -25,10 +26,10 @@ async fn mailing() -> (World, Cast) {
 }
 
 /// Sends what is due.
-async fn sent(world: &World) -> Vec<Parcel> {
-    let parcels = sending::take(&world.system).await.unwrap();
+async fn sent(world: &World) -> Vec<OutgoingMail> {
+    let parcels = lease_mails(&world.system).await.unwrap();
     for parcel in &parcels {
-        sending::settle(&world.system, parcel, &Outcome::Sent).await.unwrap();
+        settle_mail(&world.system, parcel, &Outcome::Sent).await.unwrap();
     }
     parcels
 }
@@ -42,7 +43,7 @@ async fn told(world: &World) -> Vec<String> {
 }
 
 /// The secret of the link in a letter.
-fn link(parcel: &Parcel) -> &str {
+fn link(parcel: &OutgoingMail) -> &str {
     let links = parcel.letter.text.split_whitespace().filter(|word| word.starts_with("https://"));
     secret(links.max_by_key(|url| url.len()).unwrap())
 }
@@ -141,9 +142,9 @@ async fn somebody_who_asks_again_and_again_gets_one_email_and_then_has_to_wait()
 async fn an_email_that_could_not_be_sent_is_tried_again_with_a_link_of_its_own() {
     let (world, _) = mailing().await;
     recovery::request(&world.system, "bo@example.com", HERE).await.unwrap();
-    let first = sending::take(&world.system).await.unwrap();
+    let first = lease_mails(&world.system).await.unwrap();
     let failed = Outcome::Failed("the connection broke".into());
-    sending::settle(&world.system, &first[0], &failed).await.unwrap();
+    settle_mail(&world.system, &first[0], &failed).await.unwrap();
     assert_eq!(sent(&world).await.len(), 0);
     world.clock.advance(TimeDelta::minutes(2));
     let second = sent(&world).await;

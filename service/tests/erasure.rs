@@ -4,6 +4,7 @@ use crate::audit_chain::work::{gate, intruder, open, review, run};
 use crate::break_glass::hour;
 use crate::factors::passkey::Passkey;
 use crate::support::codes::code;
+use crate::support::mails::lease_mails;
 use crate::support::{Cast, PASSWORD, World, field, no, password, secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::Factor;
@@ -29,11 +30,11 @@ use service::accounts::{code_hosts, email, login, recovery};
 use service::audit::export::{self, Format};
 use service::audit::{self, Filter};
 use service::directory::{erasure, members, org_roles};
+use service::outbox::{Outbox, Webhooks};
 use service::store::audit::{Place, entry, first_fault, keep_key};
 use service::store::delegations::insert;
 use service::store::entities::events;
-use service::webhooks::sending;
-use service::{Caller, Error, System, break_glass, delegations, mail, requests, retention, tokens, webhooks};
+use service::{Caller, Error, System, break_glass, delegations, requests, retention, tokens, webhooks};
 use sha2::{Digest, Sha256};
 use std::net::{IpAddr, Ipv4Addr};
 use uuid::Uuid;
@@ -126,7 +127,7 @@ async fn ways_in(world: &World, owner: &Caller, email: &str) {
     let (system, now) = (&system, world.system.now());
     let login = login::login(system, email, &password(PASSWORD), HERE).await.unwrap().login;
     email::request_change(system, login, "quill@example.com", &password(PASSWORD), None).await.unwrap();
-    let parcels = mail::sending::take(system).await.unwrap();
+    let parcels = lease_mails(system).await.unwrap();
     let mut words = parcels[0].letter.text.split_whitespace();
     let link = words.find(|word| word.contains("/account/email/")).unwrap();
     email::verify(system, login, secret(link)).await.unwrap();
@@ -158,7 +159,7 @@ async fn ways_in(world: &World, owner: &Caller, email: &str) {
         browsers::note_login(system, login, &Browser::new(agent, HERE), None).await.unwrap();
     }
     recovery::request(system, "quill@example.com", HERE).await.unwrap();
-    mail::sending::take(system).await.unwrap();
+    lease_mails(system).await.unwrap();
     let (key, expires_at) = (sessions::key("theirs"), now + TimeDelta::days(7));
     let session = Record { key, login: Some(login), data: Vec::new(), created_at: now, expires_at };
     sessions::create(system, &session).await.unwrap();
@@ -204,7 +205,7 @@ async fn active_member(world: &World, cast: &Cast) -> Caller {
     open(world, &who, "api", "staging").await;
     break_glass::start(system, &who, &hour(), None).await.unwrap();
     for _ in 0..20 {
-        sending::take(system, &[]).await.unwrap();
+        Webhooks.lease_due(system, &[]).await.unwrap();
     }
     who
 }
@@ -547,7 +548,7 @@ async fn an_erased_person_is_gone_from_jobs_tokens_results_deliveries_and_the_fi
     // Deliveries are put together while she is erased, too.
     let deliver = async || {
         for _ in 0..8 {
-            sending::take(system, &[]).await.unwrap();
+            Webhooks.lease_due(system, &[]).await.unwrap();
         }
     };
     deliver().await;

@@ -19,11 +19,10 @@ use governance::{Digest, Gate, Permission, Refusal, StateName};
 use messages::outgoing::{Message, Outcome, WebhookSecret};
 use messages::webhooks::RotateBody;
 use sea_orm::{ConnectionTrait, Database};
-use service::executors::sending::{self, Handout};
 use service::executors::{self, callback};
+use service::outbox::{Executions, HttpAttempt, HttpMessage, Outbox, OutgoingExecution};
 use service::page::Seek;
 use service::requests::gated;
-use service::webhooks::sending::Attempt;
 use service::{
     Caller, Error, Idempotency, System, audit, bindings, break_glass, directory, notifications, policies, requests,
 };
@@ -75,28 +74,24 @@ async fn execution(world: &World, cast: &Cast, id: RequestId) -> ExecutionView {
     show(world, cast, id).await.execution.unwrap()
 }
 
-async fn take(world: &World) -> Vec<Handout> {
+async fn take(world: &World) -> Vec<OutgoingExecution> {
     take_by(&world.system).await
 }
 
 /// One round of a process.
-async fn take_by(system: &System) -> Vec<Handout> {
-    let mut handouts = Vec::new();
-    for due in sending::due(system).await.unwrap() {
-        handouts.extend(sending::step(system, due).await);
-    }
-    handouts
+async fn take_by(system: &System) -> Vec<OutgoingExecution> {
+    Executions.lease_due(system, &[]).await.unwrap()
 }
 
 /// The one that is to be handed over now.
-async fn taken(world: &World) -> Handout {
+async fn taken(world: &World) -> OutgoingExecution {
     let mut handouts = take(world).await;
     assert_eq!(handouts.len(), 1, "{handouts:?}");
     handouts.pop().unwrap()
 }
 
-fn answered(system: &System, status: u16) -> Attempt {
-    Attempt {
+fn answered(system: &System, status: u16) -> HttpAttempt {
+    HttpAttempt {
         outcome: Outcome::of_answer(status, None, system.now()),
         status: Some(status),
         at: system.now(),
@@ -105,12 +100,12 @@ fn answered(system: &System, status: u16) -> Attempt {
     }
 }
 
-async fn settle(world: &World, handout: &Handout, status: u16) {
-    sending::settle(&world.system, handout, &answered(&world.system, status)).await.unwrap();
+async fn settle(world: &World, handout: &OutgoingExecution, status: u16) {
+    Executions.settle(&world.system, handout, &answered(&world.system, status)).await.unwrap();
 }
 
 /// The secret in the callback's address.
-fn secret(handout: &Handout) -> String {
+fn secret(handout: &OutgoingExecution) -> String {
     let body: serde_json::Value = serde_json::from_str(&handout.body).unwrap();
     crate::support::secret(body["data"]["callback"]["url"].as_str().unwrap()).to_owned()
 }
@@ -151,7 +146,7 @@ async fn an_approved_request_is_claimed_handed_over_and_reported_on() {
     assert_eq!((seen.state, seen.execution.unwrap().state), (StateName::Executing, S::Sent));
     let body: serde_json::Value = serde_json::from_str(&handout.body).unwrap();
     assert_eq!((&body["data"]["payload"]["text"], &body["data"]["requester"]["name"]), (&PAYLOAD.into(), &"El".into()));
-    let outgoing = handout.outgoing();
+    let outgoing = handout.post();
     let id = outgoing.id.to_string();
     let message = Message { id: &id, at: 1, body: outgoing.body.as_bytes() };
     let [_, _, (_, signature)] = message.headers(outgoing.secrets);
@@ -473,7 +468,7 @@ async fn what_does_not_come_on_is_left_alone_for_a_minute() {
     run("UPDATE executors SET secret = 'x' || secret").await;
     assert!(take(&world).await.is_empty());
     run("UPDATE executors SET secret = substr(secret, 2)").await;
-    assert!(sending::due(&world.system).await.unwrap().is_empty(), "others come first");
+    assert!(Executions.due(&world.system, &[]).await.unwrap().is_empty(), "others come first");
     world.clock.advance(TimeDelta::minutes(1));
     assert_eq!(taken(&world).await.number, 1);
 }

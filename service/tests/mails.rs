@@ -1,6 +1,7 @@
 //! Email: who is mailed what, when, and what becomes of it.
 
 use crate::break_glass::hour;
+use crate::support::mails::{lease_mails, settle_mail};
 use crate::support::{Cast, World, field, no, world_with_cast};
 use chrono::TimeDelta;
 use futures::future::join_all;
@@ -19,8 +20,8 @@ use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, R
 use messages::mail::{MOST_ATTEMPTS, Outcome};
 use sea_orm::ConnectionTrait;
 use service::directory::message_settings;
-use service::mail::sending::{self, Parcel};
 use service::notifications::{open_request, preferences, set_preferences};
+use service::outbox::{Mails, Outbox, OutgoingMail, Webhooks};
 use service::store::{Store, mails};
 use service::{Caller, Error, System, actions, bindings, break_glass, mail, policies, requests};
 use std::sync::Arc;
@@ -72,14 +73,14 @@ async fn break_the_glass(world: &World, caller: &Caller) {
 }
 
 /// What is due, after mail had time to settle.
-async fn due(world: &World) -> Vec<Parcel> {
+async fn due(world: &World) -> Vec<OutgoingMail> {
     world.clock.advance(TimeDelta::seconds(30));
-    sending::take(&world.system).await.unwrap()
+    lease_mails(&world.system).await.unwrap()
 }
 
-async fn settle(world: &World, parcels: &[Parcel], outcome: &Outcome) {
+async fn settle(world: &World, parcels: &[OutgoingMail], outcome: &Outcome) {
     for parcel in parcels {
-        sending::settle(&world.system, parcel, outcome).await.unwrap();
+        settle_mail(&world.system, parcel, outcome).await.unwrap();
     }
 }
 
@@ -91,14 +92,14 @@ async fn sent(world: &World) -> Vec<String> {
 }
 
 /// To whom letters go and with what they begin, by name.
-fn told(parcels: &[Parcel]) -> Vec<String> {
+fn told(parcels: &[OutgoingMail]) -> Vec<String> {
     let mut told: Vec<_> = parcels.iter().map(|parcel| format!("{}: {}", parcel.to_name, begins(parcel))).collect();
     told.sort();
     told
 }
 
 /// What happened, by the first line of the text.
-fn begins(parcel: &Parcel) -> &str {
+fn begins(parcel: &OutgoingMail) -> &str {
     parcel.letter.text.lines().next().unwrap()
 }
 
@@ -116,7 +117,7 @@ async fn prefer(world: &World, caller: &Caller, change: impl FnOnce(&mut Notific
 async fn those_who_can_finish_a_request_are_mailed_and_then_what_came_of_it_in_the_same_thread() {
     let (world, cast) = mailing().await;
     let id = open(&world, &cast.el).await;
-    assert!(sending::take(&world.system).await.unwrap().is_empty(), "it settles first");
+    assert!(lease_mails(&world.system).await.unwrap().is_empty(), "it settles first");
     let parcels = due(&world).await;
     settle(&world, &parcels, &Outcome::Sent).await;
     let to_ana = parcels.iter().find(|parcel| parcel.to_name == "Ana").unwrap();
@@ -189,7 +190,7 @@ async fn an_organization_can_turn_the_summary_of_changes_off() {
     service::webhooks::create(system, &cast.di, serde_json::from_value(chat).unwrap(), None).await.unwrap();
     let payload = serde_json::json!({ "json": { "replicas": 5 }, "before": { "replicas": 3 } });
     open_with(&world, &cast.el, Some(serde_json::from_str(&payload.to_string()).unwrap())).await;
-    let message = service::webhooks::sending::take(system, &[]).await.unwrap().remove(0).body;
+    let message = Webhooks.lease_due(system, &[]).await.unwrap().remove(0).body;
     for text in [due(&world).await.remove(0).letter.text, message] {
         assert!(text.contains("approval") && !text.contains("replicas"), "{text}");
     }
@@ -272,7 +273,7 @@ async fn an_alert_is_mailed_whatever_is_wanted_and_whether_it_was_read_or_not() 
     })
     .await;
     break_the_glass(&world, &cast.di).await;
-    let parcels = sending::take(&world.system).await.unwrap();
+    let parcels = lease_mails(&world.system).await.unwrap();
     let alert = parcels.iter().find(|parcel| parcel.letter.subject.starts_with("Break-glass")).expect("at once");
     assert_eq!((alert.to_name.as_str(), &alert.letter.unsubscribe), ("Di", &None));
 }
@@ -289,7 +290,7 @@ async fn several_processes_share_the_work_and_send_nothing_twice() {
         System::new(store, Arc::new(world.clock.clone()), "https://countersign.example").with_mail(FROM)
     };
     let processes = [process().await, process().await, process().await];
-    let taken = join_all(processes.iter().map(sending::take)).await;
+    let taken = join_all(processes.iter().map(lease_mails)).await;
     let mut ids: Vec<_> = taken.into_iter().flat_map(Result::unwrap).map(|parcel| parcel.id).collect();
     assert_eq!(ids.len(), 12, "three requests, four members");
     ids.sort_unstable();
@@ -330,7 +331,7 @@ async fn what_fails_is_tried_for_a_day_then_shown_and_sent_again_by_hand() {
     settle(&world, &parcels, &Outcome::Refused("550 no such user".into())).await;
     assert_eq!(mail::overview(&world.system, &cast.di).await.unwrap().failed, 1, "given up at once");
     world.clock.advance(TimeDelta::days(31));
-    sending::forget(&world.system).await.unwrap();
+    Mails::Ordinary.purge(&world.system).await.unwrap();
     assert_eq!(mail::overview(&world.system, &cast.di).await.unwrap().failed, 0);
 }
 
@@ -396,8 +397,8 @@ async fn a_member_whose_mail_cannot_be_put_together_keeps_nobody_from_theirs() {
     assert_eq!(sent(&world).await, waits(2)[1..]);
     let now = world.system.now();
     let tx = world.system.store.read().await.unwrap();
-    assert_eq!(mails::due(&tx, now, 25).await.unwrap(), [], "it is postponed");
-    let then = mails::due(&tx, now + TimeDelta::minutes(1), 25).await.unwrap();
+    assert_eq!(mails::members_with_due(&tx, false, now, &[], 25).await.unwrap(), [], "it is postponed");
+    let then = mails::members_with_due(&tx, false, now + TimeDelta::minutes(1), &[], 25).await.unwrap();
     assert_eq!(then, [(cast.organization, cast.ana.member)]);
     drop(tx);
     tamper(&world, &format!("UPDATE mails SET occasion = 'waiting' {anas}")).await;
@@ -412,14 +413,18 @@ async fn who_has_an_alert_comes_first_and_then_who_waits_for_the_longest() {
     world.clock.advance(TimeDelta::seconds(30));
     let due = async || {
         let tx = world.system.store.read().await.unwrap();
-        let due = mails::due(&tx, world.system.now(), 25).await.unwrap();
-        due.into_iter().map(|(_, member)| member).collect::<Vec<_>>()
+        let members = async |urgent, except: &[_]| {
+            let due = mails::members_with_due(&tx, urgent, world.system.now(), except, 25).await.unwrap();
+            due.into_iter().map(|(_, member)| member).collect::<Vec<_>>()
+        };
+        let urgent = members(true, &[]).await;
+        [urgent.clone(), members(false, &urgent).await].concat()
     };
     assert_eq!(due().await.len(), 4);
     let later = |caller: &Caller| (caller.member, world.system.now() + TimeDelta::seconds(1));
     for (member, until) in [later(&cast.ana), later(&cast.cy)] {
         let tx = world.system.store.write().await.unwrap();
-        mails::postpone_due(&tx, member, world.system.now(), until).await.unwrap();
+        mails::postpone_due(&tx, member, false, world.system.now(), until).await.unwrap();
         tx.commit().await.unwrap();
     }
     assert_eq!(due().await.len(), 2);
@@ -431,7 +436,9 @@ async fn who_has_an_alert_comes_first_and_then_who_waits_for_the_longest() {
 }
 
 #[tokio::test]
+#[allow(deprecated, reason = "the former interface must keep working")]
 async fn a_round_takes_no_more_than_is_sent_before_others_may_take_it() {
+    use service::mail::sending;
     let (world, cast) = mailing().await;
     for _ in 0..5 {
         open(&world, &cast.el).await;
@@ -439,7 +446,8 @@ async fn a_round_takes_no_more_than_is_sent_before_others_may_take_it() {
     // A letter to a fifth member, El.
     let decided = open(&world, &cast.el).await;
     approve(&world, &cast.di, decided).await;
-    let first = due(&world).await;
+    world.clock.advance(TimeDelta::seconds(30));
+    let first = sending::take(&world.system).await.unwrap();
     assert!(first.len() >= 4 * sending::AT_ONCE && first.len() < 4 * sending::AT_ONCE + 5, "{}", first.len());
     let rest = sending::take(&world.system).await.unwrap();
     assert!(!rest.is_empty(), "the rest is for the next round");
@@ -554,7 +562,7 @@ async fn that_a_request_is_handled_is_mailed_with_what_decided_it_whatever_came_
 async fn what_comes_within_seconds_of_each_other_goes_out_together() {
     let (world, cast) = mailing().await;
     let take = async || {
-        let parcels = sending::take(&world.system).await.unwrap();
+        let parcels = lease_mails(&world.system).await.unwrap();
         settle(&world, &parcels, &Outcome::Sent).await;
         let to_ana = parcels.into_iter().filter(|parcel| parcel.to_name == "Ana");
         to_ana.map(|parcel| parcel.letter.subject).collect::<Vec<_>>()
@@ -644,10 +652,10 @@ async fn what_nobody_sent_for_a_day_is_given_up() {
     let waiting = overview().await.waiting;
     assert!(waiting > 0);
     world.clock.advance(TimeDelta::days(1));
-    sending::forget(&world.system).await.unwrap();
+    Mails::Ordinary.purge(&world.system).await.unwrap();
     assert_eq!((overview().await.waiting, overview().await.failed), (waiting, 0));
     world.clock.advance(TimeDelta::minutes(1));
-    sending::forget(&world.system).await.unwrap();
+    Mails::Ordinary.purge(&world.system).await.unwrap();
     let shown = overview().await;
     assert_eq!((shown.waiting, shown.failed), (0, waiting));
     assert_eq!(shown.failures[0].error, "not sent in time");

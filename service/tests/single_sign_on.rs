@@ -1,6 +1,7 @@
 //! Logging in with the accounts of providers: who gets in, and what their groups give.
 
 use crate::factors::passkey::Passkey;
+use crate::support::mails::lease_mails;
 use crate::support::{Cast, PASSWORD, World, field, no, password, secret, world_with_cast};
 use chrono::TimeDelta;
 use governance::impact::Impact;
@@ -13,7 +14,6 @@ use service::accounts::providers::{self, Identity, Managed, Provider, login_link
 use service::accounts::sessions::Record;
 use service::accounts::{SignedIn, email, invitations, login, recovery, sessions};
 use service::directory::{members, teams};
-use service::mail::sending;
 use service::store::logins;
 use service::{Caller, Error, System, bindings, policies};
 use std::collections::BTreeSet;
@@ -169,7 +169,7 @@ async fn who_takes_an_account_over_is_asked_for_no_factor_of_its_earlier_holder(
     assert_eq!(factors::own(&world.system, cy).await.unwrap(), factors::OwnFactors::default());
     let told = world.told(&cast.di).await;
     assert!(told.iter().any(|event| event == "Cy removed a passkey [member Cy]"), "{told:?}");
-    let mails = sending::take(&world.system).await.unwrap();
+    let mails = lease_mails(&world.system).await.unwrap();
     let removed = |subject: &str| subject == "Second factor removed in Countersign";
     assert!(mails.iter().any(|mail| mail.to_address == "cy@example.com" && removed(&mail.letter.subject)));
 }
@@ -213,7 +213,7 @@ async fn without_a_password_none_is_reset_and_a_proof_changes_the_email_address(
     }
     change(Some(proof)).await.unwrap();
     recovery::request(system, "fi@example.com", HERE).await.unwrap();
-    let mails = sending::take(system).await.unwrap();
+    let mails = lease_mails(system).await.unwrap();
     let told = |to: &str| {
         let its = mails.iter().filter(|mail| mail.to_address == to);
         its.map(|mail| mail.letter.subject.as_str()).collect::<Vec<_>>()
@@ -490,7 +490,7 @@ async fn a_link_is_mailed_and_its_unverified_address_counts_for_nothing() {
     let refused = providers::link(&limited, cy, &claimed, None, Some(Proof { at: system.now(), by: None })).await;
     assert!(no(refused).starts_with("Okta hasn't verified the address of this account"));
     providers::link(system, cy, &claimed, None, Some(Proof { at: system.now(), by: None })).await.unwrap();
-    let mails = sending::take(system).await.unwrap();
+    let mails = lease_mails(system).await.unwrap();
     let linked = |subject: &str| subject == "Okta was linked to your Countersign account";
     assert!(mails.iter().any(|mail| mail.to_address == "cy@example.com" && linked(&mail.letter.subject)));
     assert!(!has_login(&world, &cast, "boss@example.com").await, "the address is free to be invited");

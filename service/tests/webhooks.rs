@@ -16,8 +16,8 @@ use messages::outgoing::{CdEventsVersion, DEAD_MOST, Format, MOST_ATTEMPTS, Mess
 use messages::webhooks::{DeliveryState, DeliveryView, RotateBody, WebhookBody, WebhookCreated};
 use sea_orm::ConnectionTrait;
 use service::directory::teams;
+use service::outbox::{HttpAttempt, Outbox, OutgoingDelivery, Webhooks};
 use service::page::Seek;
-use service::webhooks::sending::{self, Attempt, DueDelivery};
 use service::{Caller, Error, Idempotency, System, actions, bindings, policies, requests, webhooks};
 use std::time::Duration;
 
@@ -43,8 +43,8 @@ async fn happen(world: &World, caller: &Caller, name: &str) -> TeamView {
     teams::create(&world.system, caller, body, None).await.unwrap()
 }
 
-fn answered(system: &System, status: u16, retry_after: Option<&str>) -> Attempt {
-    Attempt {
+fn answered(system: &System, status: u16, retry_after: Option<&str>) -> HttpAttempt {
+    HttpAttempt {
         outcome: Outcome::of_answer(status, retry_after, system.now()),
         status: Some(status),
         at: system.now(),
@@ -53,12 +53,12 @@ fn answered(system: &System, status: u16, retry_after: Option<&str>) -> Attempt 
     }
 }
 
-async fn take(world: &World) -> Vec<DueDelivery> {
-    sending::take(&world.system, &[]).await.unwrap()
+async fn take(world: &World) -> Vec<OutgoingDelivery> {
+    Webhooks.lease_due(&world.system, &[]).await.unwrap()
 }
 
-async fn settle(world: &World, delivery: &DueDelivery, status: u16) {
-    sending::settle(&world.system, delivery, &answered(&world.system, status, None)).await.unwrap();
+async fn settle(world: &World, delivery: &OutgoingDelivery, status: u16) {
+    Webhooks.settle(&world.system, delivery, &answered(&world.system, status, None)).await.unwrap();
 }
 
 async fn list(world: &World, cast: &Cast, id: WebhookId, state: Option<DeliveryState>) -> Vec<DeliveryView> {
@@ -247,8 +247,8 @@ async fn a_webhook_that_is_being_sent_to_keeps_no_other_waiting() {
     for team in 0..10 {
         happen(&world, &cast.di, &format!("team {team}")).await;
     }
-    let taken = sending::take(&world.system, &[slow.id]).await.unwrap();
-    assert_eq!(taken.len(), usize::try_from(sending::AT_ONCE).unwrap());
+    let taken = Webhooks.lease_due(&world.system, &[slow.id]).await.unwrap();
+    assert_eq!(taken.len(), Webhooks::LIMITS.max_per_receiver);
     assert!(taken.iter().all(|delivery| delivery.webhook == fast.id));
 }
 
@@ -336,10 +336,10 @@ async fn a_failed_delivery_is_deleted_after_30_days() {
     let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
     happen(&world, &cast.di, "fails").await;
     give_up(&world, 16).await;
-    assert_eq!(sending::forget(&world.system).await.unwrap(), 0, "it still waits for its last attempt");
+    assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 0, "it still waits for its last attempt");
     give_up(&world, 1).await;
     world.clock.advance(TimeDelta::days(30));
-    assert_eq!(sending::forget(&world.system).await.unwrap(), 1);
+    assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 1);
     assert!(list(&world, &cast, hook.id, None).await.is_empty());
 }
 
@@ -352,9 +352,9 @@ async fn a_delivery_is_kept_for_a_month_or_while_it_waits() {
     settle(&world, &delivery, 200).await;
     happen(&world, &cast.di, "waits").await;
     world.clock.advance(TimeDelta::days(30));
-    assert_eq!(sending::forget(&world.system).await.unwrap(), 0);
+    assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 0);
     world.clock.advance(TimeDelta::seconds(1));
-    assert_eq!(sending::forget(&world.system).await.unwrap(), 1);
+    assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 1);
     assert_eq!(list(&world, &cast, hook.id, None).await.len(), 1);
 }
 
@@ -436,7 +436,7 @@ async fn an_installation_with_no_webhook_sends_nothing() {
     let world = world().await;
     world.set_up().await;
     assert!(take(&world).await.is_empty());
-    assert_eq!(sending::forget(&world.system).await.unwrap(), 0);
+    assert_eq!(Webhooks.purge(&world.system).await.unwrap(), 0);
 }
 
 fn slack(name: &str) -> WebhookBody {
@@ -491,7 +491,7 @@ async fn a_slack_message_names_an_own_action_in_its_words() {
 }
 
 /// Which team a parcel tells of.
-fn team(delivery: &DueDelivery) -> String {
+fn team(delivery: &OutgoingDelivery) -> String {
     let at = delivery.body.find("team number ").unwrap();
     delivery.body[at..].chars().take(13).collect()
 }
@@ -506,9 +506,9 @@ async fn a_receiver_that_asks_to_be_left_alone_gets_nothing_else_either() {
     }
     let deliveries: Vec<_> = take(&world).await.into_iter().filter(|delivery| delivery.webhook == busy.id).collect();
     let limited = answered(&world.system, 429, Some("90"));
-    sending::settle(&world.system, &deliveries[0], &limited).await.unwrap();
+    Webhooks.settle(&world.system, &deliveries[0], &limited).await.unwrap();
     let shorter = answered(&world.system, 429, Some("5"));
-    sending::settle(&world.system, &deliveries[1], &shorter).await.unwrap();
+    Webhooks.settle(&world.system, &deliveries[1], &shorter).await.unwrap();
     for delivery in &deliveries[2..] {
         settle(&world, delivery, 200).await;
     }

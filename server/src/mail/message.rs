@@ -5,23 +5,23 @@ use lettre::message::header::{ContentType, Header, HeaderName, HeaderValue};
 use lettre::message::{Mailbox, MultiPart, SinglePart};
 use lettre::{Address, Message};
 use messages::mail::Letter;
-use service::mail::sending::Parcel;
+use service::outbox::OutgoingMail;
 
 /// Puts a message together (RFC 5322). Its id is the same in every attempt, and letters about one request to one member
 /// answer the same id, so that mail programs show them together.
 ///
 /// # Errors
 /// Why it cannot be sent to this address.
-pub fn message(parcel: &Parcel, from: &Mailbox, at: Timestamp) -> Result<Message, String> {
-    let Letter { subject, text, html, thread, unsubscribe } = &parcel.letter;
-    let address = parcel.to_address.parse::<Address>().map_err(|error| format!("{}: {error}", parcel.to_address))?;
+pub fn message(mail: &OutgoingMail, from: &Mailbox, at: Timestamp) -> Result<Message, String> {
+    let Letter { subject, text, html, thread, unsubscribe } = &mail.letter;
+    let address = mail.to_address.parse::<Address>().map_err(|error| format!("{}: {error}", mail.to_address))?;
     let domain = from.email.domain();
     let mut builder = Message::builder()
         .from(from.clone())
-        .to(Mailbox::new(Some(parcel.to_name.clone()).filter(|name| !name.is_empty()), address))
+        .to(Mailbox::new(Some(mail.to_name.clone()).filter(|name| !name.is_empty()), address))
         .subject(subject.clone())
         .date(at.into())
-        .message_id(Some(format!("<{}@{domain}>", parcel.id)))
+        .message_id(Some(format!("<{}@{domain}>", mail.id)))
         // Who is away need not say so to a machine (RFC 3834 §5).
         .header(AutoSubmitted("auto-generated".to_owned()));
     if let Some(thread) = thread {

@@ -6,7 +6,7 @@ use lettre::Message;
 use lettre::transport::smtp::extension::ClientId;
 use messages::mail::Outcome;
 use secrecy::SecretString;
-use service::mail::sending::LONGEST;
+use service::outbox::MAIL_SEND_TIMEOUT;
 use uuid::Uuid;
 
 use super::relay::Relay;
@@ -43,8 +43,10 @@ impl Transport {
             },
             Self::Smtp(relay) => {
                 let mail = message.formatted();
-                let late = |_| Outcome::Failed(t!(email.too_slow, seconds = LONGEST.as_secs()));
-                tokio::time::timeout(LONGEST, relay.send(message.envelope(), &mail)).await.unwrap_or_else(late)
+                let late = |_| Outcome::Failed(t!(email.too_slow, seconds = MAIL_SEND_TIMEOUT.as_secs()));
+                tokio::time::timeout(MAIL_SEND_TIMEOUT, relay.send(message.envelope(), &mail))
+                    .await
+                    .unwrap_or_else(late)
             }
         }
     }

@@ -11,8 +11,6 @@ use service::System;
 use service::insights::{self, Gauges};
 use tokio::sync::{Mutex, MutexGuard};
 
-use crate::workers::log;
-
 /// How long the other metrics wait for the database.
 const PATIENCE: Duration = Duration::from_secs(5);
 
@@ -102,7 +100,7 @@ impl Waiting {
         let found = match tokio::time::timeout(PATIENCE, insights::gauges(system)).await {
             Ok(Ok(found)) => found,
             Ok(Err(error)) => {
-                log(&error, "metrics", "the metrics of approvals are missing");
+                error.log("failed to count waiting work for the metrics");
                 Vec::new()
             }
             Err(_) => {

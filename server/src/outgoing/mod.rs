@@ -1,17 +1,12 @@
 //! Sending events to webhooks and requests to executors: the connections. What is sent, signed how, and what an answer
 //! means is decided in `messages::outgoing` and `governance::execution`; what is due, and what became of it, is kept
-//! by `service::webhooks::sending` and `service::executors::sending`. Providers of single sign-on are called through the same
+//! by `service::outbox`. Providers of single sign-on are called through the same
 //! connections.
 
 pub mod connections;
-pub mod executions;
 mod names;
 mod proxy;
 mod sender;
-mod worker;
 
 pub use proxy::Proxies;
 pub use sender::Sender;
-pub use worker::run;
-
-use crate::workers::log;

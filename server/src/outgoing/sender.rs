@@ -6,10 +6,11 @@ use messages::outgoing::{Fault, Format, Message, Network, Outcome, RESPONSE_MOST
 use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
 use reqwest::{Method, Response};
 use service::System;
-use service::webhooks::sending::{Attempt, Outgoing};
+use service::outbox::{HttpAttempt, HttpMessage, HttpPost};
 
 use super::Proxies;
 use super::connections::{Connections, Unresolved};
+use crate::workers::outbox::Transport;
 
 /// How long an attempt may take, from the name's resolution to the head of the answer.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -39,8 +40,26 @@ impl Sender {
         Self(Connections::new(allow, proxies, Unresolved::Refuse))
     }
 
-    /// Sends something once.
-    pub async fn send(&self, system: &System, outgoing: Outgoing<'_>) -> Attempt {
+    /// The answer that came back, with its body still to be read.
+    async fn post(&self, outgoing: HttpPost<'_>, at: i64) -> Result<Response, Fault> {
+        let request = self.0.request(Method::POST, outgoing.url).await?;
+        let id = outgoing.id.to_string();
+        let message = Message { id: &id, at, body: outgoing.body.as_bytes() };
+        let mut request = request.header(CONTENT_TYPE, media_type(outgoing.format));
+        if outgoing.format == Format::Standard {
+            for (name, value) in message.headers(outgoing.secrets) {
+                request = request.header(name, value);
+            }
+        }
+        request.body(outgoing.body.to_owned()).send().await.map_err(|error| self.0.fault(outgoing.url, &error))
+    }
+}
+
+impl<M: HttpMessage + Sync> Transport<M> for Sender {
+    type Attempt = HttpAttempt;
+
+    async fn send(&self, system: &System, message: &M) -> HttpAttempt {
+        let outgoing = message.post();
         let at = system.now();
         let began = Instant::now();
         let answer = tokio::time::timeout(PATIENCE, self.post(outgoing, at.timestamp())).await;
@@ -59,21 +78,7 @@ impl Sender {
             Ok(Err(fault)) => (Outcome::of_fault(&fault), None, Vec::new()),
             Err(_) => (Outcome::of_fault(&Fault::Timeout(PATIENCE.as_secs())), None, Vec::new()),
         };
-        Attempt { outcome, status, at, took: began.elapsed(), response }
-    }
-
-    /// The answer that came back, with its body still to be read.
-    async fn post(&self, outgoing: Outgoing<'_>, at: i64) -> Result<Response, Fault> {
-        let request = self.0.request(Method::POST, outgoing.url).await?;
-        let id = outgoing.id.to_string();
-        let message = Message { id: &id, at, body: outgoing.body.as_bytes() };
-        let mut request = request.header(CONTENT_TYPE, media_type(outgoing.format));
-        if outgoing.format == Format::Standard {
-            for (name, value) in message.headers(outgoing.secrets) {
-                request = request.header(name, value);
-            }
-        }
-        request.body(outgoing.body.to_owned()).send().await.map_err(|error| self.0.fault(outgoing.url, &error))
+        HttpAttempt { outcome, status, at, took: began.elapsed(), response }
     }
 }
 

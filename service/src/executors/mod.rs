@@ -1,7 +1,7 @@
 //! Executors: webhooks that carry approved requests out, one a project or cluster.
 //!
 //! A request comes into an executor's hands in the transaction in which it is approved
-//! (`store/executions/following.rs`). From there [`sending`] is the workers' side, and [`callback`] the executor's.
+//! (`store/executions/following.rs`). From there [`crate::outbox::Executions`] is the workers' side, and [`callback`] the executor's.
 //! What is set up here needs `resources.manage`.
 
 pub mod callback;
@@ -10,9 +10,10 @@ mod create;
 mod delete;
 mod list;
 mod secret;
-pub mod sending;
 mod views;
 
+#[allow(deprecated)]
+pub use crate::deprecated::executor_sending as sending;
 pub use change::change;
 pub use create::create;
 pub use delete::delete;

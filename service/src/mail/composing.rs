@@ -16,11 +16,11 @@ use messages::mail::{AlertNews, Due, Letter, News, Occasion, Post, Tidings, lett
 use std::collections::BTreeSet;
 
 /// All that is needed to write to one member.
-pub(super) struct Desk {
+pub(crate) struct Desk {
     organization: OrganizationRef,
     member: MemberId,
     facts: Facts,
-    pub(super) quiet: Option<QuietHours>,
+    pub(crate) quiet: Option<QuietHours>,
     /// The kinds that they do not want by email, or not at all.
     unwanted: BTreeSet<NotificationKind>,
     /// Their notifications of the requests that are told of.
@@ -28,7 +28,7 @@ pub(super) struct Desk {
 }
 
 impl Desk {
-    pub(super) async fn of(
+    pub(crate) async fn of(
         tx: &Tx,
         organization: OrganizationId,
         member: MemberId,
@@ -61,12 +61,12 @@ impl Desk {
     }
 
     /// The name and the address of the member; `None` where they are not active any more.
-    pub(super) fn address(&self) -> Option<(&str, &str)> {
+    pub(crate) fn address(&self) -> Option<(&str, &str)> {
         self.facts.roster.active(self.member).map(|member| (member.name.as_str(), member.email.as_str()))
     }
 
     /// Whether a mail is still worth sending: unread and not handled, or handled and not told of yet.
-    pub(super) fn judge(&self, mail: Mail) -> Due<Mail> {
+    pub(crate) fn judge(&self, mail: Mail) -> Due<Mail> {
         let occasion = mail.occasion;
         let told = self.notification(&mail);
         let stale = match occasion {
@@ -88,7 +88,7 @@ impl Desk {
     }
 
     /// The letter that these mails become; `None` where what they tell is gone.
-    pub(super) async fn compose(&self, tx: &Tx, system: &System, mails: &[Mail]) -> Result<Option<Letter>, Error> {
+    pub(crate) async fn compose(&self, tx: &Tx, system: &System, mails: &[Mail]) -> Result<Option<Letter>, Error> {
         for mail in mails {
             match mail.occasion {
                 Occasion::Test => return Ok(Some(self.write(system, &Tidings::Test))),

@@ -1,12 +1,9 @@
-//! Email: what is told in the application is mailed, too, where the configuration names a mail server.
-//!
-//! What is on its way is the outbox, `store/mails`: written in the transaction that tells it. Mails about accounts, such as
-//! for a forgotten password, have one of their own, `store/account_mails`. [`sending`] is the workers' side of both. How mail
-//! stands, a test and sending again need `organization.manage`.
+//! Email for members: composing it, and the operations for its status, tests and retries, which need `organization.manage`.
+//! [`crate::outbox`] sends it.
 
-mod accounts;
-mod composing;
-pub mod sending;
+pub(crate) mod composing;
 mod settings;
 
+#[allow(deprecated)]
+pub use crate::deprecated::mail_sending as sending;
 pub use settings::{FailedMail, Overview, overview, retry, test};

@@ -1,7 +1,7 @@
 //! Reminders and escalation of requests that wait long: a part of [`super::upkeep`].
 
 use crate::blocking::blocking;
-use crate::put_off::{PUT_OFF, put_off};
+use crate::outbox::POSTPONE_DELAY;
 use crate::store::{reminders as store, requests};
 use crate::{Error, System};
 use governance::ids::{OrganizationId, RequestId};
@@ -17,7 +17,12 @@ pub(super) async fn run(system: &System) -> Result<usize, Error> {
     for (organization, id) in due {
         match remind(system, organization, id).await {
             Ok(was) => told += usize::from(was),
-            Err(error) => put_off("a reminder failed", id, error, postpone(system, id)).await,
+            Err(error) => {
+                error.log(&format!("failed to send the reminders of request {id}"));
+                if let Err(error) = postpone(system, id).await {
+                    error.log(&format!("failed to postpone the reminders of request {id}"));
+                }
+            }
         }
     }
     Ok(told)
@@ -25,7 +30,7 @@ pub(super) async fn run(system: &System) -> Result<usize, Error> {
 
 async fn postpone(system: &System, id: RequestId) -> Result<(), Error> {
     let tx = system.store.write().await?;
-    store::postpone(&tx, id, system.now() + PUT_OFF).await?;
+    store::postpone(&tx, id, system.now() + POSTPONE_DELAY).await?;
     tx.commit().await
 }
 

@@ -1,14 +1,12 @@
-//! What is on its way by email to people rather than to members, written in the transaction that it tells of.
+//! Account mails: an outbox table (see [`super::lease`]). A row is deleted once it's sent or given up.
 //!
-//! A mail is kept until it was sent or given up. Who sends it takes it for a while by moving its next attempt beyond that.
-//! Nothing here is secret: a link gets its secret when its mail is written.
+//! Rows hold no secrets: a link gets its secret when its mail is composed.
 
-use super::{Tx, entities::account_mails, json};
-use crate::{Error, OrInternal};
+use super::{Attempted, Tx, entities::account_mails, json, lease};
+use crate::Error;
 use account_mails::Column as C;
 use governance::Timestamp;
 use governance::ids::{InvitationId, LoginId, OrganizationId};
-use sea_orm::sea_query::{Expr, ExprTrait, LockBehavior, LockType};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -96,16 +94,22 @@ pub async fn enqueue_alone(tx: &Tx, address: &str, about: &About, now: Timestamp
     enqueue(tx, None, address, about, now).await
 }
 
-/// What is due, the oldest first.
-pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<Uuid>, Error> {
-    let query = account_mails::Entity::find().select_only().column(C::Id).filter(C::NextAt.lte(now));
-    Ok(query.order_by_asc(C::NextAt).limit(limit).into_tuple().all(&**tx).await?)
+/// Returns the address and id of due mails, the longest due first, except those to `busy` addresses.
+pub async fn due(tx: &Tx, now: Timestamp, busy: &[String], limit: u64) -> Result<Vec<(String, Uuid)>, Error> {
+    let due = account_mails::Entity::find().filter(lease::is_due(now)).filter(C::Address.is_not_in(busy));
+    Ok(due
+        .select_only()
+        .columns([C::Address, C::Id])
+        .order_by_asc(C::NextAt)
+        .limit(limit)
+        .into_tuple()
+        .all(&**tx)
+        .await?)
 }
 
-/// A mail that is due, locked; `None` where another process is about to take it, or did.
+/// Locks a due mail. Returns `None` if another process was first.
 pub async fn lock_due(tx: &Tx, id: Uuid, now: Timestamp) -> Result<Option<AccountMail>, Error> {
-    let query = account_mails::Entity::find_by_id(id).filter(C::NextAt.lte(now));
-    let row = query.lock_with_behavior(LockType::Update, LockBehavior::SkipLocked).one(&**tx).await?;
+    let row = lease::lock_due(tx, account_mails::Entity::find_by_id(id), now).await?.pop();
     row.map(|row| {
         Ok(AccountMail {
             id: row.id,
@@ -119,36 +123,20 @@ pub async fn lock_due(tx: &Tx, id: Uuid, now: Timestamp) -> Result<Option<Accoun
     .transpose()
 }
 
-/// Keeps that a mail is being sent, until an instant.
-pub async fn taken(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> {
-    account_mails::Entity::update_many()
-        .col_expr(C::Attempts, Expr::col(C::Attempts).add(1))
-        .col_expr(C::NextAt, Expr::value(until))
-        .filter(C::Id.eq(id))
-        .exec(&**tx)
-        .await?;
-    Ok(())
+pub async fn lease(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> {
+    lease::lease::<account_mails::Entity>(tx, &[id], until).await
 }
 
-/// Lets a mail wait until an instant, without an attempt.
-pub async fn postpone(tx: &Tx, id: Uuid, until: Timestamp) -> Result<(), Error> {
-    let update = account_mails::Entity::update_many().col_expr(C::NextAt, Expr::value(until));
-    update.filter(C::Id.eq(id)).exec(&**tx).await?;
-    Ok(())
+pub async fn postpone(tx: &Tx, id: Uuid, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+    lease::postpone::<account_mails::Entity>(tx, C::Id.eq(id), now, until).await
 }
 
-/// Writes what came of the `number`th attempt, where that still counts: the mail is tried again then, or done with.
-pub async fn settle(tx: &Tx, id: Uuid, number: u32, again: Option<Timestamp>) -> Result<(), Error> {
-    let number = i32::try_from(number).or_internal()?;
-    match again {
-        Some(at) => {
-            let update = account_mails::Entity::update_many().col_expr(C::NextAt, Expr::value(at));
-            update.filter(C::Id.eq(id)).filter(C::Attempts.eq(number)).exec(&**tx).await?;
-        }
-        None => {
-            let delete = account_mails::Entity::delete_many().filter(C::Id.eq(id));
-            delete.filter(C::Attempts.eq(number)).exec(&**tx).await?;
-        }
+/// Stores the result of attempt `number`, unless a later attempt has begun.
+pub async fn settle(tx: &Tx, id: Uuid, number: u32, attempted: Attempted) -> Result<(), Error> {
+    if let Attempted::RetryAt(_) = attempted {
+        lease::settle::<account_mails::Entity>(id, number, attempted).exec(&**tx).await?;
+    } else {
+        account_mails::Entity::delete_many().filter(lease::is_leased_by(id, number)).exec(&**tx).await?;
     }
     Ok(())
 }
@@ -159,8 +147,7 @@ pub async fn discard(tx: &Tx, id: Uuid) -> Result<(), Error> {
     Ok(())
 }
 
-/// Removes what has been waiting since before an instant.
-pub async fn forget(tx: &Tx, before: Timestamp) -> Result<(), Error> {
-    account_mails::Entity::delete_many().filter(C::CreatedAt.lt(before)).exec(&**tx).await?;
-    Ok(())
+/// Deletes the mails that were queued before `before`, and returns how many.
+pub async fn purge(tx: &Tx, before: Timestamp) -> Result<u64, Error> {
+    Ok(account_mails::Entity::delete_many().filter(C::CreatedAt.lt(before)).exec(&**tx).await?.rows_affected)
 }

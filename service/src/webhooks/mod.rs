@@ -1,7 +1,6 @@
 //! Webhooks: where an organization sends its events (docs/webhooks.md).
 //!
-//! What is on its way to them is the outbox, `store/deliveries.rs`: written in the transaction that made the event,
-//! delivered at least once. [`sending`] is the workers' side of it. All else needs `organization.manage`.
+//! These operations need `organization.manage`. [`crate::outbox::Webhooks`] sends the deliveries.
 //!
 //! A webhook is locked after its organization, as what appends events does, so that an event finds each
 //! webhook either there or gone.
@@ -12,10 +11,11 @@ mod delete;
 mod deliveries;
 mod list;
 mod secret;
-pub mod sending;
 mod test;
 mod views;
 
+#[allow(deprecated)]
+pub use crate::deprecated::webhook_sending as sending;
 pub use change::change;
 pub use create::create;
 pub use delete::delete;
@@ -72,7 +72,7 @@ async fn checked(
     }
 }
 
-fn about(webhook: &Webhook) -> String {
+pub(crate) fn about(webhook: &Webhook) -> String {
     t!(subjects.webhook, name = webhook.name)
 }
 

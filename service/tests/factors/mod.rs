@@ -4,6 +4,7 @@ pub mod passkey;
 
 use crate::break_glass::hour;
 use crate::support::codes::code;
+use crate::support::mails::{lease_mails, settle_mail};
 use crate::support::{Cast, PASSWORD, World, field, no, password, secret as secret_of, world_with_cast};
 use chrono::TimeDelta;
 use governance::ids::{LoginId, RequestId};
@@ -19,7 +20,6 @@ use messages::mail::Outcome;
 use passkey::Passkey;
 use service::accounts::factors::{self, Answer, Proof};
 use service::accounts::{login, recovery};
-use service::mail::sending;
 use service::{Caller, Error, bindings, break_glass, directory, policies, requests};
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -191,9 +191,9 @@ async fn wrong_codes_are_mailed_once_a_day() {
     world.system = world.system.with_mail("Countersign <countersign@example.com>");
     let mailed = async |wrong: &str| {
         assert!(factors::prove(&world.system, ana, Answer::Code(wrong)).await.is_err());
-        let sent = sending::take(&world.system).await.unwrap();
+        let sent = lease_mails(&world.system).await.unwrap();
         for mail in &sent {
-            sending::settle(&world.system, mail, &Outcome::Sent).await.unwrap();
+            settle_mail(&world.system, mail, &Outcome::Sent).await.unwrap();
         }
         sent.into_iter().map(|mail| (mail.to_address, mail.letter.subject)).collect::<Vec<_>>()
     };
@@ -299,7 +299,7 @@ async fn every_organization_of_a_person_is_told_and_the_person_gets_one_email() 
         assert!(told.last().unwrap().starts_with("Ana added the authenticator app Phone"), "{told:?}");
     }
     world.clock.advance(TimeDelta::seconds(30));
-    let sent = sending::take(&world.system).await.unwrap();
+    let sent = lease_mails(&world.system).await.unwrap();
     let sent: Vec<_> = sent.iter().map(|mail| (mail.to_address.as_str(), mail.letter.subject.as_str())).collect();
     assert_eq!(sent, [("ana@example.com", "Second factor added in Countersign")]);
 }

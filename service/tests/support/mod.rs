@@ -5,6 +5,7 @@
 
 pub mod codes;
 pub mod database;
+pub mod mails;
 
 use database::Database;
 use governance::ids::{ClusterId, EnvironmentId, MemberId, OrganizationId, ProjectId, RequestId, TeamId};

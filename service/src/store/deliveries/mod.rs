@@ -1,23 +1,19 @@
-//! The outbox: what is on its way to webhooks, written in the transaction that made the event.
-//!
-//! A delivery is waiting until it was made, given up or cancelled. Who makes it takes it for a while by
-//! moving its next attempt beyond that; a process that dies gives it back by the passing of that time. The number
-//! of the attempt tells who has it: what came of an earlier one changes nothing any more.
+//! Deliveries to webhooks: an outbox table (see [`super::lease`]). A delivery waits until it's delivered, given up or cancelled.
 
 mod attempts;
+mod due;
 mod enqueueing;
 mod erasing;
 mod lists;
 mod settling;
-mod taking;
 
 pub use attempts::{attempts, last_attempts, last_tried};
+pub use due::{due, lease, postpone, set_body, webhooks_with_due};
 pub(super) use enqueueing::enqueue;
 pub use enqueueing::enqueue_test;
 pub(super) use erasing::{clear, erase};
 pub use lists::{list, show};
-pub use settling::{AfterAttempt, cancel, dead_in_a_row, forget, retry, settle};
-pub use taking::{due, due_of, keep_body, postpone, take};
+pub use settling::{cancel, dead_in_a_row, purge, retry, settle};
 
 use super::entities::{deliveries as rows, delivery_attempts};
 use super::json;

@@ -1,45 +1,32 @@
 //! Where deliveries stand after an attempt, or after what somebody did.
 
 use super::{C, delivery_attempts, rows};
-use crate::store::Tx;
+use crate::store::{Attempted, Tx, lease};
 use crate::{Error, OrInternal};
 use governance::Timestamp;
 use governance::ids::{DeliveryId, WebhookId};
 use messages::webhooks::{AttemptView, DeliveryState};
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
-use uuid::Uuid;
 
-/// Where a delivery stands after an attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AfterAttempt {
-    Delivered(Timestamp),
-    /// To be tried again then.
-    Again(Timestamp),
-    Dead,
-}
-
-/// Writes what came of the `number`th attempt. Gives whether it still counted: another attempt may have begun
-/// meanwhile, or the webhook may be gone.
+/// Stores the result of attempt `number`. Returns false if a later attempt has begun, or the delivery no longer waits.
 pub async fn settle(
     tx: &Tx,
     id: DeliveryId,
     number: u32,
-    now: AfterAttempt,
+    attempted: Attempted,
+    now: Timestamp,
     attempt: &AttemptView,
 ) -> Result<bool, Error> {
-    let (state, next, delivered) = match now {
-        AfterAttempt::Delivered(at) => (DeliveryState::Delivered, None, Some(at)),
-        AfterAttempt::Again(at) => (DeliveryState::Waiting, Some(at), None),
-        AfterAttempt::Dead => (DeliveryState::Dead, None, None),
+    let (state, delivered_at) = match attempted {
+        Attempted::Done => (DeliveryState::Delivered, Some(now)),
+        Attempted::RetryAt(_) => (DeliveryState::Waiting, None),
+        Attempted::GiveUp => (DeliveryState::Dead, None),
     };
-    let counted = rows::Entity::update_many()
+    let counted = lease::settle::<rows::Entity>(id.0, number, attempted)
         .col_expr(C::State, Expr::value(state.key()))
-        .col_expr(C::NextAt, Expr::value(next))
-        .col_expr(C::DeliveredAt, Expr::value(delivered))
-        .filter(C::Id.eq(id.0))
+        .col_expr(C::DeliveredAt, Expr::value(delivered_at))
         .filter(C::State.eq(DeliveryState::Waiting.key()))
-        .filter(C::Attempts.eq(signed(number)?))
         .exec(&**tx)
         .await?
         .rows_affected
@@ -113,17 +100,7 @@ pub async fn dead_in_a_row(tx: &Tx, webhook: WebhookId, limit: u64) -> Result<u6
 }
 
 /// Deletes up to `limit` deliveries from before an instant that no longer wait, and returns how many.
-pub async fn forget(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
+pub async fn purge(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
     let done = [DeliveryState::Delivered, DeliveryState::Cancelled, DeliveryState::Dead].map(DeliveryState::key);
-    let ids: Vec<Uuid> = rows::Entity::find()
-        .select_only()
-        .column(C::Id)
-        .filter(C::State.is_in(done))
-        .filter(C::CreatedAt.lt(before))
-        .limit(limit)
-        .into_tuple()
-        .all(&**tx)
-        .await?;
-    let result = rows::Entity::delete_many().filter(C::Id.is_in(ids)).exec(&**tx).await?;
-    Ok(result.rows_affected)
+    lease::purge(tx, rows::Entity::find().filter(C::State.is_in(done)).filter(C::CreatedAt.lt(before)), limit).await
 }

@@ -5,14 +5,14 @@
 //! else is what the workers and the executor do. Who changes an execution locks it; where the request is
 //! locked too, that comes first.
 
+mod due;
 mod following;
 mod reading;
-mod taking;
 
+pub use due::{Due, due, lease, postpone};
 pub(super) use following::follow;
 pub use following::{withdraw, withdraw_all, withdraw_given_up};
 pub use reading::{attached, by_callback, lock, of_executor, of_request, update};
-pub use taking::{Due, due, postpone, take};
 
 use super::entities::executions as rows;
 use super::json;

@@ -1,19 +1,15 @@
-//! What is on its way by email, written in the transaction that tells it.
-//!
-//! A mail is waiting until it was sent, dropped or given up. Who sends it takes it for a while by moving its next
-//! attempt beyond that; a process that dies gives it back by the passing of that time. The number of the attempt tells
-//! who has it: what came of an earlier one changes nothing any more.
+//! Mails to members: an outbox table (see [`super::lease`]). A mail waits until it's sent, dropped or given up.
 
+mod due;
 mod enqueueing;
 mod looking;
 mod settling;
-mod taking;
 
+pub use due::{lease, lock_due, members_with_due, newest_unattempted, postpone, postpone_due};
 pub use enqueueing::enqueue_test;
 pub(super) use enqueueing::{enqueue_alerts, enqueue_handled, enqueue_news, read_unmailed};
 pub use looking::{Counts, counts, failed};
-pub use settling::{Now, discard, forget, give_up, postpone, postpone_due, retry, settle};
-pub use taking::{URGENT, due, lock_due, newest, taken, urgently_due};
+pub use settling::{discard, give_up, purge, retry, settle};
 
 use super::entities::mails as rows;
 use crate::Error;

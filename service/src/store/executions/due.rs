@@ -1,13 +1,13 @@
-//! Finding and taking what is due.
+//! Finding and leasing due executions.
 
 use super::{C, Execution, of_row, rows};
 use crate::Error;
-use crate::store::{Tx, json};
+use crate::store::{Tx, json, lease};
 use governance::Timestamp;
 use governance::execution::ExecutionState;
 use governance::ids::{ExecutionId, ExecutorId, OrganizationId, RequestId};
-use sea_orm::sea_query::{Expr, ExprTrait};
-use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Set};
+use sea_orm::sea_query::ExprTrait;
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
 /// An execution for which there is something to do.
@@ -44,7 +44,7 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Re
 ///
 /// It waits for whoever holds the row, since they may only look at it: were it skipped, nobody would take it in this
 /// round.
-pub async fn take(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) -> Result<Option<Execution>, Error> {
+pub async fn lease(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) -> Result<Option<Execution>, Error> {
     let found = rows::Entity::find_by_id(id.0)
         .filter(C::State.eq(ExecutionState::Sent.word()))
         .filter(C::NextAt.lte(now))
@@ -52,22 +52,11 @@ pub async fn take(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) ->
         .one(&**tx)
         .await?;
     let Some(row) = found else { return Ok(None) };
-    let attempts = row.attempts + 1;
-    let mut taken = row.clone().into_active_model();
-    taken.attempts = Set(attempts);
-    taken.next_at = Set(Some(until));
-    taken.update(&**tx).await?;
-    of_row(rows::Model { attempts, next_at: Some(until), ..row }).map(Some)
+    lease::lease::<rows::Entity>(tx, &[id.0], until).await?;
+    of_row(rows::Model { attempts: row.attempts + 1, next_at: Some(until), ..row }).map(Some)
 }
 
-/// Puts off what was found due, and has not ended, until an instant. Where it came on meanwhile, nothing changes.
+/// Delays a due execution until `until`, unless its state has changed since it was found.
 pub async fn postpone(tx: &Tx, due: Due, now: Timestamp, until: Timestamp) -> Result<(), Error> {
-    rows::Entity::update_many()
-        .col_expr(C::NextAt, Expr::value(until))
-        .filter(C::Id.eq(due.id.0))
-        .filter(C::NextAt.lte(now))
-        .filter(C::State.eq(due.state.word()))
-        .exec(&**tx)
-        .await?;
-    Ok(())
+    lease::postpone::<rows::Entity>(tx, C::Id.eq(due.id.0).and(C::State.eq(due.state.word())), now, until).await
 }

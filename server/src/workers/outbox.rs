@@ -1,0 +1,127 @@
+//! The loop that drives every outbox: poll, lease, send, settle.
+
+use std::collections::{BTreeMap, HashMap};
+use std::time::Duration;
+
+use service::System;
+use service::outbox::{Limits, Outbox};
+use tokio::task::{Id, JoinSet};
+use tokio::time::{Instant, MissedTickBehavior, interval};
+use tokio_util::sync::CancellationToken;
+use tracing::Instrument;
+
+/// A call that takes longer goes on, but no longer counts towards [`Limits::max_active`].
+const STALLED_AFTER: Duration = Duration::from_secs(3);
+
+/// Sends messages of type `M` over some protocol.
+pub trait Transport<M>: Clone + Send + Sync + 'static {
+    type Attempt;
+
+    /// Sends the message once. It must end within the message's lease.
+    fn send(&self, system: &System, message: &M) -> impl Future<Output = Self::Attempt> + Send;
+}
+
+/// Sends due work until `closing` is cancelled, then waits for the calls in flight.
+///
+/// Work is leased only once a call can start, so no lease runs out in a queue. Messages that were leased together are sent one
+/// after another.
+#[tracing::instrument(name = "job", level = "error", skip_all, fields(name = O::NAME))]
+pub async fn run<O, T>(outbox: O, transport: T, system: System, closing: CancellationToken)
+where
+    O: Outbox,
+    T: Transport<O::Message, Attempt = O::Attempt>,
+{
+    let mut polls = interval(O::LIMITS.poll_interval);
+    polls.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut tasks = JoinSet::new();
+    let mut in_flight = InFlight::new(O::LIMITS);
+    let mut backlog = Vec::new();
+    let send = |tasks: &mut JoinSet<()>, message| {
+        tasks.spawn(send_and_settle(outbox, transport.clone(), system.clone(), message).in_current_span()).id()
+    };
+    let next_in_time =
+        |rest: &mut std::vec::IntoIter<O::Message>| rest.find(|message| !O::is_late(message, system.now()));
+    loop {
+        tokio::select! {
+            () = closing.cancelled() => break,
+            Some(done) = tasks.join_next_with_id() => {
+                // A task that panicked frees its slot, too.
+                if let Some((receiver, mut rest)) = in_flight.remove(done.map_or_else(|error| error.id(), |(task, ())| task))
+                    && let Some(message) = next_in_time(&mut rest)
+                {
+                    in_flight.insert(send(&mut tasks, message), receiver, rest);
+                }
+            }
+            _ = polls.tick() => match outbox.due(&system, &in_flight.busy_receivers()).await {
+                Ok(due) => backlog = due,
+                Err(error) => {
+                    error.log("failed to poll the outbox");
+                }
+            }
+        }
+        for (receiver, due) in std::mem::take(&mut backlog) {
+            if closing.is_cancelled() || !in_flight.has_room_for(&receiver) {
+                backlog.push((receiver, due));
+                continue;
+            }
+            let mut messages = outbox.lease_or_postpone(&system, due).await.into_iter();
+            if let Some(message) = next_in_time(&mut messages) {
+                in_flight.insert(send(&mut tasks, message), receiver, messages);
+            }
+        }
+    }
+    while tasks.join_next().await.is_some() {}
+}
+
+async fn send_and_settle<O, T>(outbox: O, transport: T, system: System, message: O::Message)
+where
+    O: Outbox,
+    T: Transport<O::Message, Attempt = O::Attempt>,
+{
+    let attempt = transport.send(&system, &message).await;
+    if let Err(error) = outbox.settle(&system, &message, &attempt).await {
+        error.log("failed to store the result of an attempt, so the message will be sent again");
+    }
+}
+
+/// The calls in flight, each with its receiver `R` and the messages `M` that are to follow it.
+struct InFlight<R, M> {
+    limits: Limits,
+    calls: HashMap<Id, (R, M, Instant)>,
+    per_receiver: BTreeMap<R, usize>,
+}
+
+impl<R: Clone + Ord, M> InFlight<R, M> {
+    fn new(limits: Limits) -> Self {
+        Self { limits, calls: HashMap::new(), per_receiver: BTreeMap::new() }
+    }
+
+    fn insert(&mut self, task: Id, receiver: R, rest: M) {
+        *self.per_receiver.entry(receiver.clone()).or_default() += 1;
+        self.calls.insert(task, (receiver, rest, Instant::now()));
+    }
+
+    fn remove(&mut self, task: Id) -> Option<(R, M)> {
+        let (receiver, rest, _) = self.calls.remove(&task)?;
+        if let Some(calls @ 2..) = self.per_receiver.remove(&receiver) {
+            self.per_receiver.insert(receiver.clone(), calls - 1);
+        }
+        Some((receiver, rest))
+    }
+
+    fn has_room_for(&self, receiver: &R) -> bool {
+        let now = Instant::now();
+        let active = || self.calls.values().filter(|(.., started)| now - *started < STALLED_AFTER).count();
+        !self.is_busy(receiver) && self.calls.len() < self.limits.max_in_flight && active() < self.limits.max_active
+    }
+
+    /// Whether the receiver has used up its share. Polls leave it out, so that its backlog can't crowd out others.
+    fn is_busy(&self, receiver: &R) -> bool {
+        let share = if self.calls.len() < self.limits.max_shared { self.limits.max_per_receiver } else { 1 };
+        self.per_receiver.get(receiver).is_some_and(|calls| *calls >= share)
+    }
+
+    fn busy_receivers(&self) -> Vec<R> {
+        self.per_receiver.keys().filter(|receiver| self.is_busy(receiver)).cloned().collect()
+    }
+}

@@ -1,0 +1,80 @@
+//! The outbox of account mails, such as password resets and invitations. They belong to no organization.
+
+use super::mail::{LEASE_DURATION, UNSENT_TTL};
+use super::{Limits, Mails, Outbox, OutgoingMail};
+use crate::accounts::letters;
+use crate::store::{Tx, account_mails};
+use crate::{Error, System};
+use governance::Timestamp;
+use messages::mail::Outcome;
+use uuid::Uuid;
+
+const MAX_MAILS_PER_POLL: u64 = 10;
+
+#[derive(Clone, Copy, Debug)]
+pub struct AccountMails;
+
+impl Outbox for AccountMails {
+    const NAME: &'static str = "account mails";
+    const LIMITS: Limits = Mails::LIMITS;
+
+    /// An email address.
+    type Receiver = String;
+    type Due = Uuid;
+    type Message = OutgoingMail;
+    type Attempt = Outcome;
+
+    async fn due(self, system: &System, busy: &[String]) -> Result<Vec<(String, Uuid)>, Error> {
+        if system.mail_from().is_none() {
+            return Ok(Vec::new());
+        }
+        account_mails::due(&system.store.read().await?, system.now(), busy, MAX_MAILS_PER_POLL).await
+    }
+
+    async fn lease(self, system: &System, id: Uuid) -> Result<Vec<OutgoingMail>, Error> {
+        let now = system.now();
+        let tx = system.store.write().await?;
+        let Some(mail) = account_mails::lock_due(&tx, id, now).await? else { return Ok(Vec::new()) };
+        let Some((to_name, letter)) = letters::compose(&tx, system, &mail).await? else {
+            account_mails::discard(&tx, id).await?;
+            return tx.commit().await.map(|()| Vec::new());
+        };
+        let leased_until = now + LEASE_DURATION;
+        account_mails::lease(&tx, id, leased_until).await?;
+        tx.commit().await?;
+        Ok(vec![OutgoingMail {
+            rows: vec![(id, mail.attempts + 1)],
+            is_account_mail: true,
+            is_urgent: false,
+            to_name,
+            to_address: mail.address,
+            // Each attempt has a new link, so it must not look like a duplicate.
+            id: system.new_id(),
+            letter,
+            leased_until,
+        }])
+    }
+
+    async fn postpone(self, tx: &Tx, id: Uuid, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+        account_mails::postpone(tx, id, now, until).await
+    }
+
+    async fn settle(self, system: &System, mail: &OutgoingMail, outcome: &Outcome) -> Result<(), Error> {
+        let tx = system.store.write().await?;
+        for &(id, attempt) in &mail.rows {
+            account_mails::settle(&tx, id, attempt, outcome.next(attempt, system.now(), rand::random()).into()).await?;
+        }
+        tx.commit().await
+    }
+
+    async fn purge(self, system: &System) -> Result<u64, Error> {
+        let tx = system.store.write().await?;
+        let deleted = account_mails::purge(&tx, system.now() - UNSENT_TTL).await?;
+        tx.commit().await?;
+        Ok(deleted)
+    }
+
+    fn is_late(mail: &OutgoingMail, now: Timestamp) -> bool {
+        mail.is_late(now)
+    }
+}

@@ -1,0 +1,132 @@
+//! Outgoing work: mails, webhook deliveries and executions.
+//!
+//! Each kind has a table, whose rows are written in the transaction that causes them (`store/reactions.rs`). Workers of any process
+//! lease due rows, send them, and settle the result (`store/lease.rs`). If a process dies, its leases expire, so everything is sent
+//! at least once. One loop drives every [`Outbox`]: `server/src/workers/outbox.rs`.
+
+mod account_mail;
+mod execution;
+mod http;
+mod mail;
+mod webhook;
+
+pub use crate::store::executions::Due as DueExecution;
+pub use account_mail::AccountMails;
+pub use execution::{Executions, OutgoingExecution};
+pub use http::{HttpAttempt, HttpMessage, HttpPost};
+pub use mail::{MAIL_SEND_TIMEOUT, Mails, OutgoingMail};
+pub use webhook::{DueDelivery, OutgoingDelivery, Webhooks};
+
+use crate::store::Tx;
+use crate::{Error, System};
+use chrono::TimeDelta;
+use governance::Timestamp;
+use std::fmt::Debug;
+use std::time::Duration;
+
+/// How long work waits after it couldn't be leased, so that it doesn't hold up other work.
+pub(crate) const POSTPONE_DELAY: TimeDelta = TimeDelta::minutes(1);
+
+/// How long finished rows stay, for people to look at.
+const RETENTION: TimeDelta = TimeDelta::days(30);
+
+const PURGE_BATCH_SIZE: u64 = 1_000;
+
+/// One kind of outgoing work.
+pub trait Outbox: Copy + Send + Sync + 'static {
+    /// The name in logs.
+    const NAME: &'static str;
+    const LIMITS: Limits;
+
+    /// The party that gets the messages, and that can be slow.
+    type Receiver: Clone + Ord + Send + Sync;
+    /// Identifies work that was found due and isn't leased yet.
+    type Due: Copy + Debug + Send + Sync;
+    /// Leased work, ready to be sent.
+    type Message: Send + Sync + 'static;
+    /// The result of sending a message once.
+    type Attempt: Send + Sync;
+
+    /// Finds due work in the order in which to send it, leaving out the `busy` receivers.
+    fn due(self, system: &System, busy: &[Self::Receiver])
+    -> impl Future<Output = Result<DueList<Self>, Error>> + Send;
+
+    /// Leases the work in its own transaction, and composes its messages. Returns none if another process was first.
+    fn lease(self, system: &System, due: Self::Due) -> impl Future<Output = Result<Vec<Self::Message>, Error>> + Send;
+
+    /// Delays the work until `until` if it's still due, without counting an attempt.
+    fn postpone(
+        self,
+        tx: &Tx,
+        due: Self::Due,
+        now: Timestamp,
+        until: Timestamp,
+    ) -> impl Future<Output = Result<(), Error>> + Send;
+
+    /// Stores the result of an attempt: the message is done, retried later or given up.
+    fn settle(
+        self,
+        system: &System,
+        message: &Self::Message,
+        attempt: &Self::Attempt,
+    ) -> impl Future<Output = Result<(), Error>> + Send;
+
+    /// Deletes old rows, and returns how many.
+    fn purge(self, _system: &System) -> impl Future<Output = Result<u64, Error>> + Send {
+        async { Ok(0) }
+    }
+
+    /// Whether sending could outlast the lease. Such a message is left for the next lease.
+    fn is_late(_message: &Self::Message, _now: Timestamp) -> bool {
+        false
+    }
+
+    /// Like [`lease`](Self::lease), but logs a failure and postpones the work.
+    fn lease_or_postpone(self, system: &System, due: Self::Due) -> impl Future<Output = Vec<Self::Message>> + Send {
+        async move {
+            match self.lease(system, due).await {
+                Ok(messages) => return messages,
+                Err(error) => error.log(&format!("failed to lease {due:?}")),
+            };
+            let postpone = async {
+                let (now, tx) = (system.now(), system.store.write().await?);
+                self.postpone(&tx, due, now, now + POSTPONE_DELAY).await?;
+                tx.commit().await
+            };
+            if let Err(error) = postpone.await {
+                error.log(&format!("failed to postpone {due:?}"));
+            }
+            Vec::new()
+        }
+    }
+
+    /// Leases all that [`due`](Self::due) finds, regardless of [`Limits`].
+    fn lease_due(
+        self,
+        system: &System,
+        busy: &[Self::Receiver],
+    ) -> impl Future<Output = Result<Vec<Self::Message>, Error>> + Send {
+        async move {
+            let mut messages = Vec::new();
+            for (_, due) in self.due(system, busy).await? {
+                messages.extend(self.lease_or_postpone(system, due).await);
+            }
+            Ok(messages)
+        }
+    }
+}
+
+/// Due work, each item with its receiver.
+pub type DueList<O> = Vec<(<O as Outbox>::Receiver, <O as Outbox>::Due)>;
+
+/// How often one process polls an outbox, and how many of its messages it has in flight.
+#[derive(Clone, Copy, Debug)]
+pub struct Limits {
+    pub poll_interval: Duration,
+    pub max_per_receiver: usize,
+    /// From this many calls on, only a receiver without a call gets one. So receivers that hang leave room for others.
+    pub max_shared: usize,
+    /// The limit for calls that began in the last few seconds. It spares a server that carries all calls, such as a mail server.
+    pub max_active: usize,
+    pub max_in_flight: usize,
+}

@@ -1,0 +1,254 @@
+//! The outbox of webhook deliveries. Every attempt sends the same body, with a new signature.
+
+use super::{HttpAttempt, HttpMessage, HttpPost, Limits, Outbox, PURGE_BATCH_SIZE, RETENTION};
+use crate::requests::brief;
+use crate::store::deliveries::{self, Delivery};
+use crate::store::webhooks::{self, Webhook};
+use crate::store::{Attempted, Tx, break_glass, events, facts, log, organizations, requests};
+use crate::{Error, System};
+use chrono::TimeDelta;
+use governance::event::{Actor, EventKind, Happening};
+use governance::ids::{DeliveryId, OrganizationId, WebhookId};
+use governance::wire::accounts::OrganizationRef;
+use governance::wire::events::EventView;
+use governance::{Roster, Timestamp};
+use messages::brief::SessionBrief;
+use messages::outgoing::{DEAD_MOST, Format, Next, WebhookSecret, cloud_event, disabled_by_dead, excerpt, slack};
+use messages::webhooks::AttemptView;
+use std::time::Duration;
+
+/// Longer than an attempt can take.
+const LEASE_DURATION: TimeDelta = TimeDelta::seconds(60);
+
+#[derive(Clone, Copy, Debug)]
+pub struct Webhooks;
+
+#[derive(Clone, Copy, Debug)]
+pub struct DueDelivery {
+    id: DeliveryId,
+    webhook: WebhookId,
+    in_order: bool,
+}
+
+/// A leased delivery.
+#[derive(Clone, Debug)]
+pub struct OutgoingDelivery {
+    pub id: DeliveryId,
+    pub organization: OrganizationId,
+    pub webhook: WebhookId,
+    /// The number of this attempt, from 1.
+    pub number: u32,
+    pub format: Format,
+    pub url: String,
+    pub body: String,
+    /// The signing secrets, the current one first. Empty if the URL is the secret.
+    pub secrets: Vec<WebhookSecret>,
+    /// The attempts since the delivery was last resent by hand, this one included.
+    counted_attempts: u32,
+}
+
+impl HttpMessage for OutgoingDelivery {
+    fn post(&self) -> HttpPost<'_> {
+        HttpPost { id: self.id.0, format: self.format, url: &self.url, body: &self.body, secrets: &self.secrets }
+    }
+}
+
+impl Outbox for Webhooks {
+    const NAME: &'static str = "webhooks";
+    const LIMITS: Limits = Limits {
+        poll_interval: Duration::from_millis(500),
+        max_per_receiver: 4,
+        max_shared: 64,
+        max_active: 1_000,
+        max_in_flight: 1_000,
+    };
+
+    type Receiver = WebhookId;
+    type Due = DueDelivery;
+    type Message = OutgoingDelivery;
+    type Attempt = HttpAttempt;
+
+    async fn due(self, system: &System, busy: &[WebhookId]) -> Result<Vec<(WebhookId, DueDelivery)>, Error> {
+        let ids = deliveries::webhooks_with_due(&system.store.read().await?, system.now(), busy).await?;
+        let mut due = Vec::new();
+        for id in ids {
+            let found = due_for_webhook(system, id).await.inspect_err(|error| {
+                error.log(&format!("failed to read the due deliveries of webhook {id}"));
+            });
+            due.extend(found.unwrap_or_default().into_iter().map(|delivery| (id, delivery)));
+        }
+        Ok(due)
+    }
+
+    async fn lease(self, system: &System, due: DueDelivery) -> Result<Vec<OutgoingDelivery>, Error> {
+        let now = system.now();
+        let until = now + LEASE_DURATION;
+        let tx = system.store.write().await?;
+        let Some(webhook) = webhooks::ready(&tx, due.webhook, now, due.in_order).await? else { return Ok(Vec::new()) };
+        let Some(delivery) = deliveries::lease(&tx, due.id, now, until).await? else { return Ok(Vec::new()) };
+        if due.in_order {
+            // No process can send the next delivery while this one is leased.
+            webhooks::pause(&tx, webhook.id, Some(until)).await?;
+        }
+        let outgoing = prepare(&tx, system, delivery, webhook).await?;
+        tx.commit().await?;
+        Ok(vec![outgoing])
+    }
+
+    async fn postpone(self, tx: &Tx, due: DueDelivery, now: Timestamp, until: Timestamp) -> Result<(), Error> {
+        deliveries::postpone(tx, due.id, now, until).await
+    }
+
+    /// Also pauses a webhook that asks for it, and disables one that is gone or has failed for long.
+    async fn settle(self, system: &System, delivery: &OutgoingDelivery, attempt: &HttpAttempt) -> Result<(), Error> {
+        let now = system.now();
+        let next = attempt.outcome.next(delivery.counted_attempts, now, rand::random());
+        let attempted = Attempted::from(next);
+        let view = AttemptView {
+            at: attempt.at,
+            status: attempt.status,
+            error: attempt.outcome.error().map(str::to_owned),
+            took_ms: u32::try_from(attempt.took.as_millis()).unwrap_or(u32::MAX >> 1).min(u32::MAX >> 1),
+            response: excerpt(&attempt.response),
+        };
+        let mut pause = attempt.outcome.pause(delivery.format, attempt.status, next, now);
+        let in_order = delivery.format.in_order();
+        let tx = system.store.write().await?;
+        let gives_up = attempted == Attempted::GiveUp;
+        if gives_up {
+            // Disabling the webhook records an event, and the organization must be locked before the webhook.
+            organizations::lock(&tx, delivery.organization).await?;
+        }
+        if in_order || pause.is_some() {
+            let earlier = webhooks::hold(&tx, delivery.webhook).await?;
+            if !in_order {
+                // Of concurrent deliveries, the longest requested pause wins.
+                pause = pause.max(earlier);
+            }
+        }
+        let is_current = deliveries::settle(&tx, delivery.id, delivery.number, attempted, now, &view).await?;
+        // For an ordered webhook, this also ends the pause that the lease began.
+        if is_current && (in_order || pause.is_some()) {
+            webhooks::pause(&tx, delivery.webhook, pause).await?;
+        }
+        if is_current && gives_up {
+            let webhook = webhooks::lock(&tx, delivery.organization, delivery.webhook).await?;
+            let reason = match next {
+                Next::Disable => view.error,
+                _ => disabled_by_dead(deliveries::dead_in_a_row(&tx, delivery.webhook, DEAD_MOST).await?),
+            };
+            if let Some(reason) = reason {
+                disable(&tx, system, webhook, reason).await?;
+            }
+        }
+        tx.commit().await
+    }
+
+    async fn purge(self, system: &System) -> Result<u64, Error> {
+        let mut deleted = 0;
+        loop {
+            let tx = system.store.write().await?;
+            let batch = deliveries::purge(&tx, system.now() - RETENTION, PURGE_BATCH_SIZE).await?;
+            tx.commit().await?;
+            deleted += batch;
+            if batch < PURGE_BATCH_SIZE {
+                return Ok(deleted);
+            }
+        }
+    }
+}
+
+async fn due_for_webhook(system: &System, id: WebhookId) -> Result<Vec<DueDelivery>, Error> {
+    let now = system.now();
+    let tx = system.store.read().await?;
+    let Some(webhook) = webhooks::ready(&tx, id, now, false).await? else { return Ok(Vec::new()) };
+    let in_order = webhook.format.in_order();
+    let limit = if in_order { 1 } else { Webhooks::LIMITS.max_per_receiver as u64 };
+    let due = deliveries::due(&tx, id, in_order, now, limit).await?;
+    Ok(due.into_iter().map(|id| DueDelivery { id, webhook: webhook.id, in_order }).collect())
+}
+
+async fn prepare(tx: &Tx, system: &System, delivery: Delivery, webhook: Webhook) -> Result<OutgoingDelivery, Error> {
+    let body = match &delivery.body {
+        Some(body) => body.clone(),
+        None => {
+            let body = compose_body(tx, system, &delivery, &webhook).await?;
+            deliveries::set_body(tx, delivery.id, &body).await?;
+            body
+        }
+    };
+    Ok(OutgoingDelivery {
+        id: delivery.id,
+        organization: delivery.organization,
+        webhook: delivery.webhook,
+        number: delivery.attempts,
+        secrets: match webhook.format {
+            Format::Standard => webhook.secrets.valid(system.now()),
+            Format::Slack => Vec::new(),
+        },
+        format: webhook.format,
+        url: webhook.url,
+        body,
+        counted_attempts: delivery.attempts - delivery.forgiven,
+    })
+}
+
+async fn compose_body(tx: &Tx, system: &System, delivery: &Delivery, webhook: &Webhook) -> Result<String, Error> {
+    let organization = organizations::reference(tx, delivery.organization).await?;
+    match webhook.format {
+        Format::Standard => {
+            let event = load_event(tx, delivery, &facts::roster(tx, delivery.organization).await?).await?;
+            Ok(cloud_event(&event, &organization, system.base_url(), webhook.cdevents).to_string())
+        }
+        Format::Slack => compose_chat_message(tx, system, delivery, webhook, &organization).await,
+    }
+}
+
+async fn compose_chat_message(
+    tx: &Tx,
+    system: &System,
+    delivery: &Delivery,
+    webhook: &Webhook,
+    organization: &OrganizationRef,
+) -> Result<String, Error> {
+    let facts = facts::load(tx, delivery.organization).await?;
+    let event = load_event(tx, delivery, &facts.roster).await?;
+    let request = match &event.request {
+        Some(request) => {
+            let request = requests::read(tx, delivery.organization, request.id, system.now()).await?;
+            let mut brief = brief(tx, system, delivery.organization, request, &facts).await?;
+            // Only channels that subscribe to rejections get the reason for one.
+            if !webhook.events.wants(EventKind::RequestRejected) {
+                brief.rejection.clear();
+            }
+            Some(brief)
+        }
+        None => None,
+    };
+    let session = match &event.session {
+        Some(session) => {
+            let stored = break_glass::read(tx, delivery.organization, session.id).await?;
+            Some(SessionBrief::of(&stored.session, &facts.roster, &facts.directory))
+        }
+        None => None,
+    };
+    let (zone, url, chat) = (facts.settings.timezone, system.base_url(), webhook.program()?);
+    Ok(slack::message(&event, request.as_ref(), session.as_ref(), organization, zone, url, chat).to_string())
+}
+
+async fn load_event(tx: &Tx, delivery: &Delivery, roster: &Roster) -> Result<EventView, Error> {
+    let mut found = log::by_ids(tx, delivery.organization, delivery.event, roster).await?;
+    delivery.event.and_then(|id| found.remove(&id)).ok_or(Error::NotFound(t!(errors.event)))
+}
+
+async fn disable(tx: &Tx, system: &System, mut webhook: Webhook, reason: String) -> Result<(), Error> {
+    if !webhook.enabled {
+        return Ok(());
+    }
+    webhook.enabled = false;
+    webhook.disabled_because = Some(reason.clone());
+    webhooks::update(tx, &webhook).await?;
+    deliveries::cancel(tx, webhook.id).await?;
+    let happening = Happening::WebhookDisabled { says: reason };
+    events::tell_of(tx, system, webhook.organization, Actor::System, crate::webhooks::about(&webhook), happening).await
+}

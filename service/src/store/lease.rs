@@ -1,0 +1,84 @@
+//! The SQL that all outbox tables share. Each has the columns `id`, `attempts` and `next_at`.
+//!
+//! A row is due once `next_at` has passed. A worker leases it by setting `next_at` to the lease's end and counting the attempt. The
+//! number of the attempt then identifies the lease, so the result of an expired lease can't overwrite that of a newer one.
+
+use super::Tx;
+use crate::Error;
+use governance::Timestamp;
+use messages::{mail, outgoing};
+use sea_orm::sea_query::{Expr, ExprTrait, IntoCondition, LockBehavior, LockType};
+use sea_orm::{EntityTrait, QueryFilter, QuerySelect, Select, UpdateMany};
+use uuid::Uuid;
+
+/// The next step for a row after an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Attempted {
+    Done,
+    RetryAt(Timestamp),
+    GiveUp,
+}
+
+impl From<mail::Next> for Attempted {
+    fn from(next: mail::Next) -> Self {
+        match next {
+            mail::Next::Done => Self::Done,
+            mail::Next::Again(at) => Self::RetryAt(at),
+            mail::Next::GiveUp => Self::GiveUp,
+        }
+    }
+}
+
+impl From<outgoing::Next> for Attempted {
+    fn from(next: outgoing::Next) -> Self {
+        match next {
+            outgoing::Next::Done => Self::Done,
+            outgoing::Next::Again(at) => Self::RetryAt(at),
+            outgoing::Next::GiveUp | outgoing::Next::Disable => Self::GiveUp,
+        }
+    }
+}
+
+pub(super) fn is_due(now: Timestamp) -> Expr {
+    Expr::col("next_at").lte(now)
+}
+
+/// Matches the row as long as no later attempt has leased it.
+pub(super) fn is_leased_by(id: Uuid, attempt: u32) -> Expr {
+    Expr::col("id").eq(id).and(Expr::col("attempts").eq(i64::from(attempt)))
+}
+
+/// Locks the due ones of these rows, and skips those that another process has locked.
+pub(super) async fn lock_due<E: EntityTrait>(tx: &Tx, rows: Select<E>, now: Timestamp) -> Result<Vec<E::Model>, Error> {
+    Ok(rows.filter(is_due(now)).lock_with_behavior(LockType::Update, LockBehavior::SkipLocked).all(&**tx).await?)
+}
+
+/// Leases these locked rows until `until`, and counts the attempt.
+pub(super) async fn lease<E: EntityTrait>(tx: &Tx, ids: &[Uuid], until: Timestamp) -> Result<(), Error> {
+    let update = E::update_many().col_expr("attempts", Expr::col("attempts").add(1));
+    update.col_expr("next_at", until.into()).filter(Expr::col("id").is_in(ids.iter().copied())).exec(&**tx).await?;
+    Ok(())
+}
+
+/// Delays the due ones of these rows until `until`, without counting an attempt.
+pub(super) async fn postpone<E: EntityTrait>(
+    tx: &Tx,
+    rows: impl IntoCondition,
+    now: Timestamp,
+    until: Timestamp,
+) -> Result<(), Error> {
+    E::update_many().col_expr("next_at", until.into()).filter(rows).filter(is_due(now)).exec(&**tx).await?;
+    Ok(())
+}
+
+/// Builds the update that ends a lease. The caller adds the columns that only its table has.
+pub(super) fn settle<E: EntityTrait>(id: Uuid, attempt: u32, attempted: Attempted) -> UpdateMany<E> {
+    let next_at = if let Attempted::RetryAt(at) = attempted { Some(at) } else { None };
+    E::update_many().col_expr("next_at", Expr::value(next_at)).filter(is_leased_by(id, attempt))
+}
+
+/// Deletes up to `limit` of these rows, and returns how many.
+pub(super) async fn purge<E: EntityTrait>(tx: &Tx, rows: Select<E>, limit: u64) -> Result<u64, Error> {
+    let ids: Vec<Uuid> = rows.select_only().expr(Expr::col("id")).limit(limit).into_tuple().all(&**tx).await?;
+    Ok(E::delete_many().filter(Expr::col("id").is_in(ids)).exec(&**tx).await?.rows_affected)
+}

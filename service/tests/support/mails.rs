@@ -1,0 +1,20 @@
+//! The three mail outboxes, driven as one.
+
+use messages::mail::Outcome;
+use service::outbox::{AccountMails, Mails, Outbox, OutgoingMail};
+use service::{Error, System};
+
+pub async fn lease_mails(system: &System) -> Result<Vec<OutgoingMail>, Error> {
+    let mut leased = AccountMails.lease_due(system, &[]).await?;
+    leased.extend(Mails::Urgent.lease_due(system, &[]).await?);
+    leased.extend(Mails::Ordinary.lease_due(system, &[]).await?);
+    Ok(leased)
+}
+
+pub async fn settle_mail(system: &System, mail: &OutgoingMail, outcome: &Outcome) -> Result<(), Error> {
+    if mail.is_account_mail {
+        AccountMails.settle(system, mail, outcome).await
+    } else {
+        Mails::Ordinary.settle(system, mail, outcome).await
+    }
+}

@@ -1,8 +1,8 @@
-//! Puts the site into the program, so that copying one file is an installation.
+//! Embeds the static site in the binary, so that installing the server means copying one file.
 //!
-//! `COUNTERSIGN_SITE` names the folder of the built site. Empty puts nothing in, and so does a debug build without the
-//! variable: the site is then read from disk. A release build without it, such as by `cargo install`, gets styles and
-//! public files but no wasm, for which pages have another way.
+//! `COUNTERSIGN_SITE` names the folder of the built site. If it's empty, or unset in a debug build, nothing is embedded
+//! and the site is read from disk. If it's unset in a release build, such as with `cargo install`, the styles and
+//! public files are embedded without the wasm bundle. Pages have a fallback for that.
 
 use std::collections::hash_map::DefaultHasher;
 use std::fmt::Write as _;
@@ -20,13 +20,13 @@ const NEEDS_SETTINGS: &str = "Countersign's pages need two settings that `cargo 
                               SERVER_FN_PREFIX=/forms RUSTFLAGS='--cfg erase_components' cargo install …\n";
 
 fn main() -> io::Result<()> {
-    // Both are in .cargo/config.toml.
+    // Both settings come from .cargo/config.toml.
     let are_set =
         ["CARGO_CFG_ERASE_COMPONENTS", "SERVER_FN_PREFIX"].into_iter().all(|name| env::var_os(name).is_some());
     assert!(are_set, "{NEEDS_SETTINGS}");
     println!("cargo::rerun-if-env-changed=COUNTERSIGN_SITE");
     let out = folder("OUT_DIR");
-    // Each with the path that it has in the site.
+    // Pairs of a path in the site and the file on disk.
     let mut files = Vec::new();
     match env::var("COUNTERSIGN_SITE") {
         Ok(site) if site.is_empty() => {}
@@ -51,7 +51,7 @@ fn folder(variable: &str) -> PathBuf {
     env::var_os(variable).map(PathBuf::from).unwrap_or_default()
 }
 
-/// Adds everything in a folder, in the order of its names.
+/// Adds the files in `folder` recursively, sorted by name. Their paths in the site start with `prefix`.
 fn add(files: &mut Vec<(String, PathBuf)>, folder: &Path, below: &str) -> io::Result<()> {
     let mut entries = fs::read_dir(folder)?.collect::<io::Result<Vec<_>>>()?;
     entries.sort_by_key(fs::DirEntry::file_name);
@@ -66,7 +66,7 @@ fn add(files: &mut Vec<(String, PathBuf)>, folder: &Path, below: &str) -> io::Re
     Ok(())
 }
 
-/// Builds the styles with the checkout's Tailwind, or with one that is installed for this build.
+/// Builds the stylesheet with the checkout's Tailwind. If Tailwind is missing, installs it into `out` first.
 fn styles(root: &Path, out: &Path) -> io::Result<PathBuf> {
     let mut modules = root.join("node_modules");
     if !modules.join(".bin/tailwindcss").exists() {
@@ -93,7 +93,7 @@ fn run(command: &mut Command) {
     }
 }
 
-/// The files as Rust, for server/src/site/inside.rs.
+/// Generates the Rust source that embeds `files`, for server/src/site/inside.rs to include.
 fn table(files: &[(String, PathBuf)]) -> io::Result<String> {
     let mut hasher = DefaultHasher::new();
     for (_, file) in files.iter().filter(|(path, _)| path.starts_with("pkg/")) {
@@ -112,8 +112,8 @@ fn table(files: &[(String, PathBuf)]) -> io::Result<String> {
     Ok(table)
 }
 
-/// The path by which a file is served. cargo-leptos gives styles, script and wasm a hash each, and Leptos would look them up
-/// in a file beside the program. With one hash for all three it needs none.
+/// Returns the path that a file is served under. cargo-leptos hashes the stylesheet, script and wasm separately, so
+/// Leptos would need a file of hashes next to the binary. One shared hash in `name` avoids that file.
 fn served(path: &str, name: &str) -> String {
     let parts: Vec<_> = path.strip_prefix("pkg/countersign.").unwrap_or_default().split('.').collect();
     match parts.iter().position(|part| ["css", "js", "wasm"].contains(part)) {

@@ -1,4 +1,4 @@
-//! Who sends a request: its session and its address.
+//! Identifies the sender of an HTTP request: session, API token and IP address.
 
 use std::borrow::Cow;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -20,7 +20,7 @@ use crate::state::AppState;
 const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
-/// A handler that takes a `Visit` learns who is signed in, and can sign them in and out.
+/// Lets a handler see the signed-in user, and sign users in and out.
 impl FromRequestParts<AppState> for Visit {
     type Rejection = (StatusCode, &'static str);
 
@@ -33,11 +33,11 @@ impl FromRequestParts<AppState> for Visit {
     }
 }
 
-/// How a request carries its API token.
+/// The scheme of the `Authorization` header that carries an API token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Scheme {
     Bearer,
-    /// As the password, for systems that can only be given an address: `https://token:csn_…@host/…`.
+    /// The token is the password. For clients that only accept a URL: `https://token:csn_…@host/…`.
     Basic,
 }
 
@@ -51,7 +51,6 @@ fn credentials(headers: &HeaderMap) -> Option<(Scheme, &str)> {
     Some((scheme, credentials.trim()))
 }
 
-/// The API token of a request, if it carries one.
 pub fn token(headers: &HeaderMap) -> Option<Cow<'_, str>> {
     match credentials(headers)? {
         (Scheme::Bearer, token) => Some(token.into()),
@@ -62,9 +61,11 @@ pub fn token(headers: &HeaderMap) -> Option<Cow<'_, str>> {
     }
 }
 
-/// Takes from a request with an API token whatever a browser adds by itself: the token alone says who sends it,
-/// so no cookie can be ridden on. Where it comes from does not matter with a bearer, which no browser sends by
-/// itself; basic credentials it may remember, so there it does.
+/// Removes cookies from a request that carries an API token, so that only the token authenticates it and CSRF can't use
+/// a session.
+///
+/// For a bearer token, also removes `Origin` and `Sec-Fetch-Site`, because browsers never send such a token
+/// automatically. Browsers can remember basic credentials, so those requests keep both headers for the origin check.
 pub fn token_alone<B>(mut request: Request<B>) -> Request<B> {
     let Some((scheme, _)) = credentials(request.headers()) else { return request };
     request.headers_mut().remove(COOKIE);
@@ -75,7 +76,8 @@ pub fn token_alone<B>(mut request: Request<B>) -> Request<B> {
     request
 }
 
-/// An address as proxies write it: alone, with a port, in brackets, or as `for="[2001:db8::7]:4711";proto=https`.
+/// Parses an IP address as proxies write it: bare, with a port, in brackets, or as
+/// `for="[2001:db8::7]:4711";proto=https`.
 fn forwarded(text: &str) -> Option<IpAddr> {
     let named = |part: &&str| part.trim().get(..4).is_some_and(|name| name.eq_ignore_ascii_case("for="));
     let text = text.split(';').find(named).map_or(text, |part| &part.trim()[4..]).trim().trim_matches('"');
@@ -84,7 +86,7 @@ fn forwarded(text: &str) -> Option<IpAddr> {
     text.parse().ok().or_else(in_brackets).or_else(with_port).map(|address: IpAddr| address.to_canonical())
 }
 
-/// The address of the client: the peer, or what the proxy in front says that its peer was.
+/// Returns the last `X-Forwarded-For` entry if the proxy is trusted, and otherwise the peer's IP address.
 fn address(parts: &Parts, config: &Config) -> IpAddr {
     let forwarded = || {
         let last = parts.headers.get_all(FORWARDED_FOR).iter().next_back()?;
@@ -92,7 +94,7 @@ fn address(parts: &Parts, config: &Config) -> IpAddr {
     };
     let peer = || parts.extensions.get::<ConnectInfo<SocketAddr>>().map(|peer| peer.0.ip());
     let trusted = config.trust_proxy.then(forwarded).flatten();
-    // A router that is driven without a network has no peer.
+    // There's no peer when tests call the router without a network.
     trusted.or_else(peer).unwrap_or(IpAddr::V4(Ipv4Addr::LOCALHOST))
 }
 

@@ -1,21 +1,17 @@
-//! Reading bodies.
+//! Reads HTTP request bodies with a size limit.
 
 use axum::body::{Body, Bytes};
 use futures::StreamExt;
 
-/// Why there is no body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unread {
     TooLarge,
-    /// It ended too early.
+    /// The stream failed before the body was complete.
     Broken,
 }
 
-/// All of a body of at most so many bytes. One that is larger is read to its end, too: browsers and most programs see no
-/// answer before they have sent everything.
-///
-/// # Errors
-/// [`Unread`].
+/// Reads a whole body of at most `max_bytes`. An oversized body is still drained, because browsers and most other
+/// clients don't read the response until they've sent everything.
 pub async fn whole(body: Body, most: usize) -> Result<Bytes, Unread> {
     let (mut kept, mut size) = (Vec::<u8>::new(), 0);
     let mut chunks = body.into_data_stream();

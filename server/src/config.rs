@@ -1,4 +1,4 @@
-//! What can be set, by flag or by environment variable of the same name.
+//! The server's command line and settings. Each setting is a flag with a matching environment variable.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -11,11 +11,11 @@ use secrecy::{ExposeSecret, SecretString};
 use crate::outgoing::Proxies;
 use crate::public_url::PublicUrl;
 
-/// The command line. Its help is in `words/help.toml`.
+/// The command line. Its help texts are in `words/help.toml`.
 #[derive(Debug, Parser)]
 #[command(name = "server", about = t!(help.about), version, long_version = version())]
 pub struct Cli {
-    /// The settings of every subcommand.
+    /// The settings that all subcommands share.
     #[command(flatten)]
     pub config: Config,
     /// The subcommand. Defaults to `serve`.
@@ -23,12 +23,12 @@ pub struct Cli {
     pub command: Option<Command>,
 }
 
-/// What `--version` tells; `-V` tells the first part alone.
+/// Returns the text for `--version`, which adds the edition of the time zone data to the output of `-V`.
 fn version() -> String {
     t!(help.version, version = env!("CARGO_PKG_VERSION"), edition = governance::zone::edition())
 }
 
-/// What the process can do.
+/// The subcommands of `server`.
 #[derive(Debug, Clone, Subcommand)]
 pub enum Command {
     #[command(about = t!(help.serve))]
@@ -112,10 +112,9 @@ pub enum Admin {
     },
 }
 
-/// The database where the settings name none.
 pub const DATABASE_URL: &str = "sqlite://data/countersign.db";
 
-/// The settings of the process.
+/// The server's settings.
 #[derive(Debug, Clone, Args)]
 pub struct Config {
     #[arg(
@@ -176,18 +175,18 @@ pub struct Config {
     #[arg(long, env = "LEPTOS_SITE_ROOT", global = true)]
     #[arg(help = t!(help.site_root))]
     pub site_root: Option<PathBuf>,
-    /// Where emails go out
+    /// Email settings.
     #[command(flatten)]
     pub mail: Mail,
-    /// With whose accounts people log in
+    /// Single sign-on settings.
     #[command(flatten)]
     pub single_sign_on: SingleSignOn,
-    /// What to create at the very first start, without a browser
+    /// Settings for an unattended first start.
     #[command(flatten)]
     pub bootstrap: Bootstrap,
 }
 
-/// Where emails go out. Without it there are none.
+/// Settings for outgoing email. No emails are sent if they're unset.
 #[derive(Debug, Clone, Default, Args)]
 pub struct Mail {
     #[arg(long, env = "COUNTERSIGN_SMTP_URL", hide_env_values = true, global = true)]
@@ -201,7 +200,7 @@ pub struct Mail {
     pub mail_from: Option<String>,
 }
 
-/// Providers with whose accounts people log in. Without one, they log in with passwords.
+/// Settings for OIDC identity providers. Without a provider, users log in with passwords.
 #[derive(Debug, Clone, Default, Args)]
 pub struct SingleSignOn {
     #[arg(long, env = "COUNTERSIGN_OIDC_ISSUER", global = true)]
@@ -266,7 +265,7 @@ pub struct Bootstrap {
     pub bootstrap_token: Option<SecretString>,
 }
 
-/// The shape of a log line.
+/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum LogFormat {
     #[value(help = t!(help.log_human))]
@@ -276,17 +275,17 @@ pub enum LogFormat {
 }
 
 impl Config {
-    /// The address at which people reach this server, without a slash at the end.
+    /// Returns the URL at which users reach this server, without a trailing slash.
     pub fn public_url(&self) -> String {
         self.named_url().map_or_else(|| format!("http://{}", self.listen), ToString::to_string)
     }
 
-    /// The origin of that address, as a browser names it: without a path.
+    /// Returns the origin of the public URL, as browsers send it.
     pub fn public_origin(&self) -> String {
         self.named_url().map_or_else(|| self.public_url(), |url| url.origin().to_owned())
     }
 
-    /// The path of that address without a slash at the end; empty for most.
+    /// Returns the path of the public URL, without a trailing slash. It's usually empty.
     pub fn public_path(&self) -> &str {
         self.named_url().map_or("", PublicUrl::path)
     }
@@ -295,14 +294,14 @@ impl Config {
         self.public_url.as_ref().filter(|url| !url.is_empty())
     }
 
-    /// Returns the proxy of webhooks and executors, or says what is wrong with its setting.
+    /// Returns the proxy settings for webhooks and executors.
     pub fn webhook_proxies(&self) -> Result<Proxies, String> {
         let proxy = self.webhook_proxy.as_ref().map_or("", ExposeSecret::expose_secret);
         let proxies = Proxies::for_all(proxy, self.webhook_no_proxy.as_deref().unwrap_or_default());
         proxies.map_err(|why| format!("COUNTERSIGN_WEBHOOK_PROXY {why}"))
     }
 
-    /// Whether people reach it over TLS, so that cookies may insist on it.
+    /// Whether the public URL uses TLS, so that cookies can be marked `Secure`.
     pub fn is_https(&self) -> bool {
         self.public_origin().starts_with("https://")
     }

@@ -1,5 +1,4 @@
-//! ID tokens that jobs of pipelines present: whether they are genuine. Only issuers that a service account trusts are asked
-//! for their keys.
+//! Verifies the OIDC ID tokens of pipeline jobs. Keys are only fetched from issuers that a service account trusts.
 
 use chrono::TimeDelta;
 use governance::Timestamp;
@@ -12,24 +11,20 @@ use crate::issuers::Issuers;
 use crate::jwt::{InvalidToken, Jwt};
 use crate::rest::problem::{Problem, kinds};
 
-/// How long ago keys were fetched at least before an unknown one makes us fetch them again.
+/// The minimum time between two fetches of an issuer's keys when a token has an unknown key.
 const PAUSE: TimeDelta = TimeDelta::seconds(10);
 
-/// What checks ID tokens; cheap to clone.
+/// A verifier for the ID tokens of pipeline jobs. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct IdTokens(Issuers);
 
 impl IdTokens {
-    /// These issuers publish the keys.
     pub fn new(issuers: Issuers) -> Self {
         Self(issuers)
     }
 
-    /// What a genuine ID token says about its job, and until when it lasts.
-    ///
-    /// # Errors
-    /// An ID token that isn't genuine, has expired or is for someone else; an issuer that no service account trusts, or that
-    /// can't be reached.
+    /// Verifies an ID token's issuer, audience, signature and expiry. Returns the job's claims and the time when the
+    /// token expires.
     pub async fn verify(&self, system: &System, text: &str) -> Result<(JobClaims, Timestamp), Problem> {
         let unreadable = || refused(t!(problems.not_an_id_token).to_owned());
         let invalid = |why: InvalidToken| refused(t!(problems.id_token_invalid, why));
@@ -43,7 +38,7 @@ impl IdTokens {
         if !all.iter().any(|audience| audience.trim_end_matches('/') == ours) {
             return Err(refused(t!(problems.other_audience, audiences, audience = ours)));
         }
-        // Any other audience could present it here.
+        // Reject additional audiences, because any of them could replay the token here.
         if all.iter().any(|audience| audience.trim_end_matches('/') != ours) {
             return Err(refused(t!(problems.several_audiences, audiences)));
         }

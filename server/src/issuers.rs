@@ -1,5 +1,4 @@
-//! What issuers of ID tokens publish: what they say of themselves, and their keys. Both the providers with which people log
-//! in and the pipelines that service accounts trust are checked with it. It's kept for a while.
+//! Fetches and caches the discovery documents and keys of OIDC issuers, for single sign-on and for pipeline ID tokens.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -18,80 +17,74 @@ use tokio::sync::OnceCell;
 use crate::jwt::Jwt;
 use crate::outgoing::connections::Connections;
 
-/// How long what an issuer publishes counts before it's fetched again.
+/// How long cached metadata is used before it's fetched again.
 const KEPT: TimeDelta = TimeDelta::hours(1);
-/// How long it counts while the issuer is away.
+/// The maximum age of cached metadata that is still used when fetching fails.
 const LONGEST: TimeDelta = TimeDelta::days(1);
-/// How long after a failure an issuer is asked again, while what it published before counts.
+/// How long stale metadata is used after a failed fetch before the next attempt.
 const PAUSE: TimeDelta = TimeDelta::minutes(1);
-/// How long an answer is waited for.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// The largest answer, in bytes.
 const MOST: usize = 1024 * 1024;
 
-/// Issuers, and what they published; cheap to clone.
+/// A cache of metadata by issuer URL. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Issuers {
     connections: Connections,
     known: Arc<Mutex<HashMap<String, Known>>>,
-    /// The fetch that is under way for each issuer. Anyone can cause one, so all callers share it.
+    /// The fetch in flight for each issuer. Unauthenticated requests can trigger a fetch, so concurrent callers share
+    /// one.
     fetches: Arc<Mutex<HashMap<String, Arc<Fetch>>>>,
 }
 
 type Fetch = OnceCell<Result<Arc<Published>, Unread>>;
 
-/// What is known of an issuer.
 #[derive(Clone, Debug)]
 struct Known {
     published: Arc<Published>,
-    /// When it couldn't be fetched again, and why, if that was the last try.
+    /// The time and error of the last fetch, if it failed.
     failed: Option<(Timestamp, Unread)>,
 }
 
-/// What an issuer published.
+/// An issuer's discovery document and signing keys.
 #[derive(Debug)]
 pub struct Published {
-    /// Its discovery document.
     pub about: Value,
     pub keys: CoreJsonWebKeySet,
     at: Timestamp,
 }
 
-/// What is needed of a discovery document to find the keys.
+/// The fields of a discovery document that are needed to find the keys.
 #[derive(Deserialize)]
 struct Discovery {
     issuer: String,
     jwks_uri: String,
 }
 
-/// Why nothing is known of an issuer.
+/// A failure to fetch an issuer's metadata.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unread {
-    /// There is no connection, or its server has an error.
+    /// The connection failed, or the issuer returned a server error.
     #[error("{0}")]
     Away(String),
-    /// It answers, but not as an issuer.
+    /// The URL is invalid, or the response isn't valid OIDC metadata.
     #[error("{0}")]
     Unusable(String),
 }
 
 impl Known {
-    /// Why it couldn't be fetched again, if that was less than a pause ago.
+    /// Returns the error of the last fetch, if it failed less than `window` ago.
     fn failed_within(&self, pause: TimeDelta, now: Timestamp) -> Option<&Unread> {
         self.failed.as_ref().filter(|(at, _)| now - *at < pause).map(|(_, why)| why)
     }
 }
 
 impl Issuers {
-    /// Issuers that are reached by these connections.
     pub fn new(connections: Connections) -> Self {
         Self { connections, known: Arc::default(), fetches: Arc::default() }
     }
 
-    /// What an issuer publishes. While it's away, what it published before counts for a day.
-    ///
-    /// # Errors
-    /// It can't be reached, or doesn't answer as an issuer.
+    /// Returns an issuer's metadata, from the cache if it's fresh. If fetching fails, falls back to cached metadata
+    /// that is up to a day old.
     pub async fn published(&self, issuer: &str, now: Timestamp) -> Result<Arc<Published>, Unread> {
         let known = self.known(issuer);
         let old = known.as_ref().filter(|known| now - known.published.at < LONGEST);
@@ -106,8 +99,8 @@ impl Issuers {
         }
     }
 
-    /// Whether one of an issuer's keys signed a token. If no known one did, the keys are fetched once more, but not within
-    /// `pause`: a new key can have the id of an old one, or none.
+    /// Whether one of the issuer's keys signed the token. If no cached key matches, refetches the keys at most once per
+    /// `min_interval`. The key id can't decide this, because a new key can reuse an old id or have none.
     pub async fn has_signed(
         &self,
         issuer: &str,
@@ -135,7 +128,7 @@ impl Issuers {
         self.known.lock().unwrap_or_else(PoisonError::into_inner).get(issuer).cloned()
     }
 
-    /// Fetches what an issuer publishes, and remembers it, or that it failed.
+    /// Fetches an issuer's metadata and caches the result, or joins a fetch that is already in flight.
     async fn fetch(&self, issuer: &str, now: Timestamp) -> Result<Arc<Published>, Unread> {
         let fetches = || self.fetches.lock().unwrap_or_else(PoisonError::into_inner);
         let shared = fetches().entry(issuer.to_owned()).or_default().clone();
@@ -191,7 +184,7 @@ fn no_issuer(url: &str) -> Unread {
     Unread::Unusable(t!(problems.not_an_issuer, url))
 }
 
-/// Calls an issuer, with limits on the time and the size of its answer.
+/// Sends a request to an issuer, with a timeout and a limit on the response size.
 pub async fn call(connections: &Connections, request: Request<Vec<u8>>) -> Result<Response<Vec<u8>>, Fault> {
     let answer = tokio::time::timeout(PATIENCE, send(connections, request)).await;
     answer.unwrap_or(Err(Fault::Timeout(PATIENCE.as_secs())))

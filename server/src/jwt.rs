@@ -1,7 +1,8 @@
-//! Reads and checks ID tokens, of people and of jobs (RFC 7519, OpenID Connect Core 3.1.3.7).
+//! Parses and validates the ID tokens of users and pipeline jobs (RFC 7519, OpenID Connect Core 3.1.3.7).
 //!
-//! `openidconnect` verifies the signatures. Its own reader refuses a token if any standard claim has an unusual form, even one
-//! that we never use, and real providers send those. So the claims stay JSON here.
+//! `openidconnect` only verifies the signatures. Its parser rejects a token if any standard claim has an unusual
+//! format, even a claim that we never use, and real providers send such claims. So this module keeps the claims as
+//! JSON.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -13,15 +14,15 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-/// By how much our clock and an issuer's can differ.
+/// The maximum difference between our clock and an issuer's.
 pub const MAX_CLOCK_SKEW: TimeDelta = TimeDelta::minutes(2);
 
-/// A token that was read. Nothing in it is checked yet.
+/// A parsed token. Parsing doesn't verify its signature or claims.
 #[derive(Debug)]
 pub struct Jwt {
     header: Header,
     pub claims: Map<String, Value>,
-    /// The header and the claims, as they were signed.
+    /// The encoded header and claims, which the signature covers.
     message: String,
     signature: Vec<u8>,
 }
@@ -34,7 +35,7 @@ struct Header {
     crit: Option<Value>,
 }
 
-/// Why a token is refused. The texts follow a colon.
+/// The reason why a token is rejected. Each message is written to follow a colon.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidToken {
     #[error("{}", t!(problems.id_token_unreadable))]
@@ -43,7 +44,7 @@ pub enum InvalidToken {
     Signature,
     #[error("{}", t!(problems.id_token_issuer, issuer = .0))]
     Issuer(String),
-    /// With its audiences, and the client that it was issued to.
+    /// Holds the token's audiences, and the client that the token was issued to.
     #[error("{}", t!(problems.id_token_audience, audiences = .0))]
     Audience(String),
     #[error("{}", t!(problems.id_token_nonce))]
@@ -55,7 +56,7 @@ pub enum InvalidToken {
 }
 
 impl Jwt {
-    /// Reads a token. One that calls itself another kind, such as an access token, is refused.
+    /// Parses a token. Rejects a token whose `typ` header names another type, such as an access token.
     pub fn parse(text: &str) -> Result<Self, InvalidToken> {
         let (message, signature) = text.rsplit_once('.').ok_or(InvalidToken::Unreadable)?;
         let (header, claims) = message.split_once('.').ok_or(InvalidToken::Unreadable)?;
@@ -71,7 +72,7 @@ impl Jwt {
         &self.header.alg
     }
 
-    /// Whether one of these public keys signed it. If it names a key, only that one counts.
+    /// Whether one of these public keys signed the token. If the token has a key id, only that key is tried.
     pub fn is_signed_by_any(&self, keys: &[CoreJsonWebKey]) -> bool {
         let is_named = |key: &&CoreJsonWebKey| self.header.kid.as_ref().is_none_or(|id| key.key_id() == Some(id));
         !self.header.alg.uses_shared_secret() && keys.iter().filter(is_named).any(|key| self.is_signed_by(key))
@@ -79,7 +80,7 @@ impl Jwt {
 
     pub fn is_signed_with_secret(&self, secret: &str) -> bool {
         use CoreJwsSigningAlgorithm::{HmacSha256, HmacSha384, HmacSha512};
-        // `openidconnect` panics on a signature of another length.
+        // `openidconnect` panics if the signature has the wrong length.
         let fits =
             matches!((&self.header.alg, self.signature.len()), (HmacSha256, 32) | (HmacSha384, 48) | (HmacSha512, 64));
         fits && self.is_signed_by(&CoreJsonWebKey::new_symmetric(secret.as_bytes().to_vec()))
@@ -100,7 +101,7 @@ impl Jwt {
         }
     }
 
-    /// Reads a time in seconds, which some providers send as a text, or in the form of RFC 3339.
+    /// Parses a claim as Unix seconds, which some providers send as a string, or as an RFC 3339 timestamp.
     pub fn time(&self, claim: &str) -> Option<Timestamp> {
         let text = match self.claims.get(claim)? {
             Value::Number(number) => number.to_string(),
@@ -111,7 +112,7 @@ impl Jwt {
         seconds.and_then(|seconds| Timestamp::from_timestamp(seconds, 0)).or_else(written)
     }
 
-    /// Checks that it's valid now, or expired less than `grace` ago. Returns when it expires.
+    /// Checks that the token is valid now, or expired less than `grace` ago. Returns its expiry time.
     pub fn check_time(&self, now: Timestamp, grace: TimeDelta) -> Result<Timestamp, InvalidToken> {
         let time = |claim| self.time(claim).ok_or(InvalidToken::Unreadable);
         let (expires_at, issued_at) = (time("exp")?, time("iat")?);

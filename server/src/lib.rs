@@ -1,4 +1,4 @@
-//! The Countersign process, as a library so that tests can drive its router without a network.
+//! The Countersign server. It's a library so that tests can call the router without a network.
 
 #[macro_use(t)]
 extern crate words;

@@ -1,4 +1,4 @@
-//! Log lines, for people or for machines.
+//! Sets up logging, in human-readable or JSON format.
 
 use std::io::{IsTerminal, stderr};
 
@@ -6,7 +6,8 @@ use tracing_subscriber::EnvFilter;
 
 use crate::config::LogFormat;
 
-/// Starts logging for the whole process. `RUST_LOG` chooses what; the default is our own lines and warnings.
+/// Starts logging for the process. `RUST_LOG` overrides the default filter: info for our crates, and warnings for
+/// others.
 pub fn start(format: LogFormat) {
     let filter =
         EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("warn,server=info,service=info,app=info"));
@@ -15,6 +16,6 @@ pub fn start(format: LogFormat) {
         LogFormat::Human => lines.with_target(false).try_init(),
         LogFormat::Json => lines.json().flatten_event(true).try_init(),
     };
-    // Tests run several commands in one process; the first one's logging serves them all.
+    // Ignore the error if logging is already set up, because tests run several commands in one process.
     drop(started);
 }

@@ -1,4 +1,4 @@
-//! `server`: see `server --help`.
+//! The entry point of the `server` binary.
 
 use std::process::ExitCode;
 use std::thread;
@@ -8,11 +8,11 @@ use clap::Parser;
 use server::commands;
 use server::config::Cli;
 
-/// Pages make many small allocations. With the system's allocator, they take a fifth of the CPU time.
+/// Rendering pages makes many small allocations, which take a fifth of the CPU time with the system allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// How often freed memory goes back to the system. Returning it at once would make calls a fifth slower.
+/// How often freed memory is returned to the OS. Returning it immediately would make requests a fifth slower.
 const RELEASE_INTERVAL: Duration = Duration::from_secs(1);
 
 #[tokio::main]
@@ -27,7 +27,7 @@ async fn main() -> ExitCode {
     }
 }
 
-/// The allocator returns memory only while it's busy, so a quiet server would keep its peak.
+/// The allocator only returns memory while it's busy, so an idle server would stay at its peak usage.
 fn release_freed_memory() {
     loop {
         thread::sleep(RELEASE_INTERVAL);

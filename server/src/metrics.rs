@@ -1,5 +1,5 @@
-//! What is counted, for Prometheus: requests by method, route and status, and how long they took.
-//! Routes are those of the router, never addresses, so no identifier gets in. Figures of approvals are in [`waiting`].
+//! Prometheus metrics: HTTP requests by method, route and status, and their durations. Labels use route patterns
+//! instead of paths, so they never contain ids. Approval metrics are in [`approvals`].
 
 mod waiting;
 
@@ -24,10 +24,10 @@ use service::System;
 use service::store::Store;
 use waiting::Waiting;
 
-/// Seconds; the long poll ends at 60.
+/// Histogram buckets in seconds. The last bucket is the maximum duration of a long poll.
 const BUCKETS: [f64; 11] = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0, 60.0];
 
-/// The counters of the process; cheap to clone.
+/// The server's metrics. Cheap to clone.
 #[derive(Clone)]
 pub struct Metrics {
     registry: Arc<Registry>,
@@ -52,7 +52,6 @@ struct Answered {
 }
 
 impl Metrics {
-    /// Those of a process with this system.
     pub fn new(system: System) -> Self {
         let requests = Family::default();
         let durations = Family::new_with_constructor((|| Histogram::new(BUCKETS)) as fn() -> Histogram);
@@ -67,7 +66,7 @@ impl Metrics {
     }
 }
 
-/// The store counts its statements itself.
+/// Exports the store's own count of SQL statements.
 #[derive(Debug)]
 struct Statements(Store);
 
@@ -85,9 +84,9 @@ impl fmt::Debug for Metrics {
     }
 }
 
-/// Counts every request that goes through.
+/// Middleware that counts and times every request.
 pub async fn count(State(metrics): State<Metrics>, request: Request, next: Next) -> Response {
-    // A method of somebody's own invention would make a counter of its own.
+    // Group nonstandard methods, so that clients can't create an unlimited number of series.
     let known = [Method::GET, Method::HEAD, Method::POST, Method::PUT, Method::PATCH, Method::DELETE, Method::OPTIONS];
     let method = if known.contains(request.method()) { request.method().as_str() } else { "other" }.to_owned();
     let route = request.extensions().get::<MatchedPath>().map_or("other", MatchedPath::as_str).to_owned();
@@ -102,7 +101,7 @@ pub async fn count(State(metrics): State<Metrics>, request: Request, next: Next)
     response
 }
 
-/// The listener of its own: `GET /metrics`, and nothing else.
+/// Builds the router for the separate metrics listener, which only serves `GET /metrics`.
 pub fn router(metrics: Metrics) -> Router {
     Router::new().route("/metrics", get(show)).with_state(metrics)
 }
@@ -115,7 +114,7 @@ async fn show(State(metrics): State<Metrics>) -> impl IntoResponse {
     encoded.map(|()| (kind, text)).map_err(|_| axum::http::StatusCode::INTERNAL_SERVER_ERROR)
 }
 
-/// One request being answered, also when its client goes away.
+/// Counts a request as in flight until the guard is dropped, which also happens if the client disconnects.
 struct Open(Gauge);
 
 impl Open {

@@ -1,4 +1,4 @@
-//! The address at which people reach the server.
+//! Parses and validates the URL at which users reach the server.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -6,11 +6,11 @@ use std::str::FromStr;
 
 use reqwest::Url;
 
-/// What to write where it can't be guessed.
+/// The URL that messages suggest when the intended one can't be guessed.
 const EXAMPLE: &str = "https://countersign.example.com";
 
-/// The first parts of the server's own paths. A public address can't begin with one: nothing would tell whether a proxy
-/// has taken it off.
+/// The first segments of the server's own routes. The public URL's path can't start with one of them, because the
+/// server couldn't tell whether a proxy had already stripped the prefix.
 pub const OWN: [&str; 27] = [
     "account",
     "api",
@@ -41,35 +41,34 @@ pub const OWN: [&str; 27] = [
     "theme",
 ];
 
-/// An address such as `https://countersign.example.com` or `https://tools.example.com/countersign`. The default is that of
-/// a setting that is there and empty, as scripts and Compose files leave it.
+/// A URL such as `https://countersign.example.com` or `https://tools.example.com/countersign`. The default value
+/// represents a setting that is present but empty, which is common in scripts and Compose files.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PublicUrl {
-    /// As it was written, but for a slash at its end: webhooks and mails name it so.
+    /// The URL as configured, without a trailing slash. Webhooks and emails use this spelling.
     text: String,
     origin: String,
     path: String,
-    /// Whether it was written without `https://` or `http://`.
+    /// Whether the URL was configured without `https://` or `http://`.
     guessed: bool,
 }
 
 impl PublicUrl {
-    /// The origin, as browsers write it.
+    /// Returns the origin, as browsers send it.
     pub fn origin(&self) -> &str {
         &self.origin
     }
 
-    /// The path without a slash at its end; empty for most.
+    /// Returns the path without a trailing slash. It's usually empty.
     pub fn path(&self) -> &str {
         &self.path
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.text.is_empty()
     }
 
-    /// What to tell the administrator at the start.
+    /// Returns a warning to log at startup if the URL is empty or has no scheme.
     pub fn warning(&self) -> Option<String> {
         if self.is_empty() {
             return Some(t!(settings.url_empty, example = EXAMPLE));
@@ -127,7 +126,7 @@ impl FromStr for PublicUrl {
     }
 }
 
-/// What was meant where the scheme is mistyped: `https//example.com`, `http:/example.com`.
+/// Returns the corrected URL if the scheme is mistyped, as in `https//example.com` or `http:/example.com`.
 fn mistyped(text: &str) -> Option<String> {
     ["https", "http"].into_iter().find_map(|scheme| {
         let rest = text

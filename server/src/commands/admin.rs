@@ -1,4 +1,4 @@
-//! `server admin …`: what only whoever runs the installation may do.
+//! `server admin …`: commands that only the operator of the installation can run.
 
 use service::accounts::providers::{self, login_link};
 use service::accounts::{factors, organizations, recovery, setup};
@@ -7,10 +7,7 @@ use service::policies;
 use super::{Failure, database, explain};
 use crate::config::Config;
 
-/// Prints a new one-time address for the first set-up; older ones end.
-///
-/// # Errors
-/// When the installation is set up already.
+/// Prints a new one-time setup link, and invalidates older links. Fails if the installation is already set up.
 pub async fn setup_link(config: &Config) -> Result<(), Failure> {
     database::with(config, async |system| {
         println!("{}", setup::link(system).await.map_err(explain)?);
@@ -19,10 +16,7 @@ pub async fn setup_link(config: &Config) -> Result<(), Failure> {
     .await
 }
 
-/// Creates an organization and prints how its owner gets in.
-///
-/// # Errors
-/// When the name or the email cannot be accepted.
+/// Creates an organization, and prints sign-in instructions for its owner.
 pub async fn organization(config: &Config, name: &str, owner: &str) -> Result<(), Failure> {
     database::with(config, async |system| {
         println!("{}", organizations::create(system, name, owner).await.map_err(explain)?);
@@ -31,10 +25,8 @@ pub async fn organization(config: &Config, name: &str, owner: &str) -> Result<()
     .await
 }
 
-/// Prints a one-time link for a new password, such as for an owner whom nobody else can help.
-///
-/// # Errors
-/// When nobody logs in with the address, or passwords are turned off.
+/// Prints a one-time password reset link, such as for an owner that no one else can help. Fails if passwords are turned
+/// off.
 pub async fn password_link(config: &Config, email: &str) -> Result<(), Failure> {
     database::with(config, async |system| {
         println!("{}", recovery::link_by_administrator(system, email).await.map_err(explain)?.url);
@@ -43,10 +35,7 @@ pub async fn password_link(config: &Config, email: &str) -> Result<(), Failure> 
     .await
 }
 
-/// Prints a one-time address that logs an owner in; older ones end.
-///
-/// # Errors
-/// When nobody with this email is an active owner.
+/// Prints a one-time login link for an active owner, and invalidates older links.
 pub async fn login_link(config: &Config, email: &str) -> Result<(), Failure> {
     database::with(config, async |system| {
         println!("{}", login_link::create(system, email).await.map_err(explain)?);
@@ -55,10 +44,7 @@ pub async fn login_link(config: &Config, email: &str) -> Result<(), Failure> {
     .await
 }
 
-/// Unlinks the provider accounts of a person.
-///
-/// # Errors
-/// When none is linked.
+/// Unlinks a user's single sign-on accounts. Fails if none is linked.
 pub async fn unlink_providers(config: &Config, email: &str) -> Result<(), Failure> {
     database::with(config, async |system| {
         providers::unlink(system, email).await.map_err(explain)?;
@@ -68,10 +54,8 @@ pub async fn unlink_providers(config: &Config, email: &str) -> Result<(), Failur
     .await
 }
 
-/// Unbinds a policy past every gate, and prints from what; without one, prints those that lock somebody out.
-///
-/// # Errors
-/// When no single organization or policy is meant.
+/// Unbinds a policy without approval, and prints the resources it was bound to. If `policy` is `None`, lists the
+/// policies that lock someone out.
 pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<&str>) -> Result<(), Failure> {
     database::with(config, async |system| {
         let Some(policy) = policy else {
@@ -93,10 +77,7 @@ pub async fn unbind(config: &Config, organization: Option<&str>, policy: Option<
     .await
 }
 
-/// Removes the second factors of someone who lost them.
-///
-/// # Errors
-/// When no one has this email.
+/// Removes all second factors of a user who lost them.
 pub async fn remove_factors(config: &Config, email: &str) -> Result<(), Failure> {
     database::with(config, async |system| {
         match factors::remove_all(system, email).await.map_err(explain)? {

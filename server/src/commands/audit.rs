@@ -1,4 +1,4 @@
-//! `server audit …`: what whoever runs the installation tells its auditors.
+//! `server audit …`: prints the data that auditors need from the operator.
 
 use service::audit::installation_key;
 
@@ -6,9 +6,6 @@ use super::{Failure, database, explain};
 use crate::config::Config;
 
 /// Prints the public key that verifies the audit log's checkpoints, as PEM.
-///
-/// # Errors
-/// When the database cannot be opened, or there is no key.
 pub async fn key(config: &Config) -> Result<(), Failure> {
     database::with(config, async |system| {
         print!("{}", installation_key(system).await.map_err(explain)?);

@@ -1,4 +1,4 @@
-//! `server backup`: a copy of the SQLite database, consistent while a server writes to it.
+//! `server backup`: copies the SQLite database consistently, even while a server writes to it.
 
 use std::fs::OpenOptions;
 use std::os::unix::fs::OpenOptionsExt;
@@ -7,10 +7,7 @@ use std::path::Path;
 use super::{Failure, database, explain};
 use crate::config::Config;
 
-/// Writes the copy to `to`, readable by its owner only: it holds everything.
-///
-/// # Errors
-/// When `to` exists, there is no database, or it is not a SQLite database.
+/// Writes a backup to `to`, which must not exist. Only the file's owner can read it, because it contains all data.
 pub async fn run(config: &Config, to: &Path) -> Result<(), Failure> {
     if let Some(from) = database::file(&config.database_url).filter(|from| !from.exists()) {
         return Err(t!(commands.no_database, path = from.display()).into());
@@ -23,14 +20,11 @@ pub async fn run(config: &Config, to: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Writes the copy to a file that isn't there yet, wholly or not at all, and sees it on the disk.
-///
-/// # Errors
-/// The copy can't be written, or the database is not a SQLite database.
+/// Writes a backup to a new file and syncs it to disk. Removes the partial file if the backup fails.
 pub async fn write(url: &str, to: &Path) -> Result<(), Failure> {
     let path = to.to_str().ok_or(t!(commands.backup_name_not_utf8))?;
     let store = database::connect(url).await?;
-    // Only a file that is made here is removed after a failure.
+    // `create_new` ensures that the cleanup below never removes an existing file.
     let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(to);
     let file = file.map_err(|error| t!(commands.cannot_write, path = to.display(), error))?;
     let written = store.backup(path).await.map_err(explain);

@@ -1,4 +1,4 @@
-//! What the first start does: from the configuration, or by a one-time address.
+//! First-start setup, from the configuration or through a one-time link.
 
 use std::fs;
 
@@ -9,12 +9,8 @@ use service::accounts::{bootstrap as accounts, setup};
 use super::{Failure, explain};
 use crate::config::Bootstrap;
 
-/// Creates what the configuration asks for, once. Gives the one-time set-up address when there is no
-/// organization afterwards.
-///
-/// # Errors
-/// When the configuration asks for half of it, the file with the password cannot be read, or what it
-/// asks for cannot be accepted.
+/// Creates the first organization and its owner from the configuration, unless the installation is already set up.
+/// Returns a one-time setup link if the configuration names neither, and fails if it names only one.
 pub async fn bootstrap(system: &System, wanted: &Bootstrap) -> Result<Option<String>, Failure> {
     if !setup::needed(system).await.map_err(explain)? {
         return Ok(None);
@@ -31,7 +27,7 @@ pub async fn bootstrap(system: &System, wanted: &Bootstrap) -> Result<Option<Str
                 .await
                 .map_err(|error| t!(commands.bootstrap_failed, error = explain(error)))?
             {
-                tracing::info!("the first organization was created from the configuration");
+                tracing::info!("created the first organization from the configuration");
             }
             Ok(None)
         }

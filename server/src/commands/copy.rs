@@ -1,4 +1,4 @@
-//! `server copy`: everything to another database, from SQLite to PostgreSQL or back.
+//! `server copy`: copies all data to another database, such as from SQLite to PostgreSQL or back.
 
 use service::copy;
 
@@ -6,11 +6,8 @@ use super::database::{self, Hold};
 use super::{Failure, explain};
 use crate::config::Config;
 
-/// Copies the configured database to the one at `to`, which gets its tables first.
-///
-/// # Errors
-/// When a server uses a SQLite database of the two, there is nothing to copy, or there is data at `to`. Nothing is copied
-/// then.
+/// Creates the tables in the database at `to`, and copies the configured database into it. Fails without copying if the
+/// target has data, or if either database is a SQLite file that a server is using.
 pub async fn run(config: &Config, to: &str) -> Result<(), Failure> {
     if let Some(from) = database::file(&config.database_url).filter(|from| !from.exists()) {
         return Err(t!(commands.no_database, path = from.display()).into());
@@ -32,7 +29,7 @@ pub async fn run(config: &Config, to: &str) -> Result<(), Failure> {
     .await
 }
 
-/// Makes the tables. A database of an earlier release isn't updated for that: it can hold data.
+/// Creates the tables. Refuses to migrate a database of an earlier release, because it could contain data.
 async fn prepare(url: &str) -> Result<(), Failure> {
     let failed = |error| t!(commands.cannot_prepare, error);
     database::make_file(url)?;

@@ -1,4 +1,4 @@
-//! The database of a command: where it is, opening it, and holding it.
+//! Locates, opens and locks the database for a subcommand.
 
 use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
 use std::num::NonZeroU32;
@@ -16,29 +16,27 @@ use service::{System, audit};
 use super::{Failure, explain, upgrade};
 use crate::config::Config;
 
-/// The file of a SQLite database; none for PostgreSQL.
+/// Returns the file of a SQLite database, or `None` for PostgreSQL and in-memory databases.
 pub fn file(url: &str) -> Option<PathBuf> {
     let path = url.strip_prefix("sqlite:")?;
     let path = path.strip_prefix("//").unwrap_or(path).split('?').next().unwrap_or_default();
     if path.is_empty() || path == ":memory:" {
         return None;
     }
-    // As the driver reads it, for which %20 is a space. It refuses an address that it can't read when it connects.
+    // Parse the URL like the driver does, which decodes %20 as a space. The driver rejects an invalid URL when it
+    // connects.
     let options: SqliteConnectOptions = url.parse().ok()?;
     Some(options.get_filename().to_owned())
 }
 
-/// The address of a SQLite database in a file.
 pub fn address(file: &Path) -> String {
     format!("sqlite://{}", file.display().to_string().replace('%', "%25").replace('?', "%3F"))
 }
 
-/// Connects (creating a SQLite database and its folder where there is none) and migrates. The first time it
-/// makes the key that signs the audit log, unless the settings name one. A key that cannot be had is logged as an error, and
-/// keeps nobody from work.
+/// Migrates the database and connects to it. Creates a missing SQLite file and its folder.
 ///
-/// # Errors
-/// The database cannot be reached, or it cannot be backed up or migrated.
+/// The first call generates the key that signs the audit log, unless the settings name a key file. An unavailable key
+/// is logged as an error, but doesn't stop the command.
 pub async fn open(config: &Config) -> Result<System, Failure> {
     make_file(&config.database_url)?;
     upgrade::run(config).await?;
@@ -56,7 +54,7 @@ pub async fn open(config: &Config) -> Result<System, Failure> {
             Ok(key) => system.with_audit_key(key),
             Err(why) => {
                 tracing::error!(file = %file.display(), why, "can't use the file with the audit key");
-                // Auditors need not know where it is.
+                // Leave out the path, because auditors see this message.
                 system.without_audit_key(&t!(commands.key_file_unusable, why))
             }
         };
@@ -67,10 +65,8 @@ pub async fn open(config: &Config) -> Result<System, Failure> {
     Ok(system)
 }
 
-/// Opens the database for some work, and closes it: SQLite then has everything in the one file, which people copy.
-///
-/// # Errors
-/// As [`open`] and the work itself.
+/// Opens the database, runs `work`, and closes the database. Closing makes SQLite move all data into the main file, so
+/// that people can copy it.
 pub async fn with(config: &Config, work: impl AsyncFnOnce(&System) -> Result<(), Failure>) -> Result<(), Failure> {
     let system = open(config).await?;
     let done = work(&system).await;
@@ -78,34 +74,26 @@ pub async fn with(config: &Config, work: impl AsyncFnOnce(&System) -> Result<(),
     done
 }
 
-/// The key in a file, or why there is none.
 fn audit_key(file: &Path) -> Result<SigningKey, String> {
     let text = std::fs::read_to_string(file).map_err(|error| error.to_string())?;
     audit::read_key(&text.into()).map_err(|_| t!(commands.key_digits).to_owned())
 }
 
-/// Connects to a database that is there.
-///
-/// # Errors
-/// One sentence.
+/// Connects to an existing database, without migrating it.
 pub async fn connect(url: &str) -> Result<Store, Failure> {
     Store::connect(url).await.map_err(|error| t!(commands.cannot_open_database, error = explain(error)).into())
 }
 
-/// How a SQLite database is held while a command uses it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hold {
-    /// With others of the same kind: serving.
+    /// Used by servers, which can run side by side.
     Shared,
-    /// Alone: replacing the file.
+    /// Used by commands that replace or copy the database.
     Alone,
 }
 
-/// Holds a SQLite database, for as long as the answer lives, against a command that needs it alone.
-/// PostgreSQL needs no such thing.
-///
-/// # Errors
-/// Somebody else holds it in a way that does not go together with this one.
+/// Locks a SQLite database until the returned file is dropped. Fails immediately if another process holds a conflicting
+/// lock. Returns `None` for PostgreSQL, which needs no lock.
 pub fn hold(url: &str, how: Hold) -> Result<Option<File>, Failure> {
     let Some(database) = file(url) else { return Ok(None) };
     make_folder(url)?;
@@ -126,20 +114,14 @@ pub fn hold(url: &str, how: Hold) -> Result<Option<File>, Failure> {
     }
 }
 
-/// Opens a file as it is, or an empty one where there is none, which only its owner can read: it will hold everything.
-/// SQLite gives what it keeps beside the database the same permissions.
-///
-/// # Errors
-/// The file cannot be opened or made.
+/// Opens a file without truncating it, or creates it. Only the owner can read a new file, because it will contain all
+/// data. SQLite gives its journal files the same permissions.
 pub fn open_file(path: &Path) -> Result<File, Failure> {
     let file = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path);
     file.map_err(|error| t!(commands.cannot_open, path = path.display(), error).into())
 }
 
-/// Makes the file of a SQLite database where there is none: an empty file is an empty database.
-///
-/// # Errors
-/// The file or its folder cannot be made.
+/// Creates a missing SQLite file and its folder. An empty file is a valid empty database.
 pub fn make_file(url: &str) -> Result<(), Failure> {
     make_folder(url)?;
     let Some(path) = file(url) else { return Ok(()) };
@@ -152,26 +134,19 @@ fn make_folder(url: &str) -> Result<(), Failure> {
     created.map_err(|error| t!(commands.cannot_create, path = folder.display(), error).into())
 }
 
-/// The path with something added to its end.
 pub fn beside(path: &Path, suffix: &str) -> PathBuf {
     let mut path = path.as_os_str().to_owned();
     path.push(suffix);
     path.into()
 }
 
-/// Removes a SQLite database with what SQLite keeps beside it.
-///
-/// # Errors
-/// A file is there and cannot be removed.
+/// Removes a SQLite database and its journal files.
 pub fn remove(database: &Path) -> Result<(), Failure> {
     remove_journal(database)?;
     remove_file(database)
 }
 
-/// Removes what SQLite keeps beside a database, which would spoil another one in its place.
-///
-/// # Errors
-/// A file is there and cannot be removed.
+/// Removes the `-wal` and `-shm` files, which would corrupt another database at the same path.
 pub fn remove_journal(database: &Path) -> Result<(), Failure> {
     remove_file(&beside(database, "-wal"))?;
     remove_file(&beside(database, "-shm"))

@@ -1,4 +1,4 @@
-//! `server demo`: anybody can sign in to it, so it stays on this machine.
+//! `server demo`: serves a demo organization. Anyone can sign in, so it only listens on loopback.
 
 use std::num::NonZeroU32;
 use std::path::Path;
@@ -12,22 +12,18 @@ use crate::config::{Config, DATABASE_URL};
 use crate::demo;
 use crate::state::AppState;
 
-/// Makes the demo organization anew at `database` and serves it.
-///
-/// # Errors
-/// When it would listen on anything but loopback, when a database is named for it that it would have to erase, and as
-/// [`serve::run`].
+/// Recreates the demo organization in the file `database`, and serves it.
 pub async fn run(mut config: Config, database: &Path) -> Result<(), Failure> {
     only_here(&config)?;
     own_database(&config, database)?;
     let listener = serve::listen(&mut config).await?;
     config.database_url = database::address(database);
-    // It has no provider, and its people log in with the passwords that it shows.
+    // The demo has no identity provider. Its users log in with the passwords that it prints.
     config.single_sign_on.disable_passwords = false;
     let alone = database::hold(&config.database_url, Hold::Alone)?;
     only_a_demo(database).await?;
     database::remove(database)?;
-    // One reader who may be a robot: tests log in often.
+    // Raise the login limits, because automated tests log in often.
     let often = NonZeroU32::new(10_000).unwrap_or(NonZeroU32::MAX);
     let system = database::open(&config).await?.with_login_limits(LoginLimits { account: often, address: often });
     let seeded = demo::seed(&system).await.map_err(explain)?;
@@ -45,7 +41,7 @@ fn only_here(config: &Config) -> Result<(), Failure> {
     }
 }
 
-/// Whoever names the database that they serve must not find it erased, nor wonder which one is being served.
+/// Rejects a custom `DATABASE_URL`, so that operators never lose their real database or wonder which one is served.
 fn own_database(config: &Config, database: &Path) -> Result<(), Failure> {
     if [DATABASE_URL, &database::address(database)].contains(&config.database_url.as_str()) {
         return Ok(());
@@ -53,7 +49,8 @@ fn own_database(config: &Config, database: &Path) -> Result<(), Failure> {
     Err(t!(commands.demo_own_database).into())
 }
 
-/// Erases nothing but an earlier demo. People who were in one stay in its database.
+/// Fails unless the database is missing, empty or an earlier demo, because it's about to be erased. A demo is
+/// recognized by the email domain of its users.
 async fn only_a_demo(database: &Path) -> Result<(), Failure> {
     if std::fs::metadata(database).map_or(0, |file| file.len()) == 0 {
         return Ok(());

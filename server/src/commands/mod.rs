@@ -1,4 +1,4 @@
-//! What the process can do, one file each.
+//! The subcommands of `server`, one per file.
 
 mod admin;
 mod audit;
@@ -16,13 +16,10 @@ use crate::logging;
 
 pub use bootstrap::bootstrap;
 
-/// Why a subcommand failed, in words for whoever started it.
+/// A subcommand's error, with a message for the operator.
 pub type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-/// Runs the chosen subcommand to its end.
-///
-/// # Errors
-/// One sentence for the terminal.
+/// Runs the selected subcommand to completion.
 pub async fn run(cli: Cli) -> Result<(), Failure> {
     let config = cli.config;
     logging::start(config.log);
@@ -46,8 +43,7 @@ pub async fn run(cli: Cli) -> Result<(), Failure> {
     }
 }
 
-/// A verb's error for whoever sits at the terminal: this is their own installation, so they are told
-/// what a visitor would not be.
+/// Converts a service error for the terminal. Includes internal causes, which operators can see but web users can't.
 pub fn explain(error: service::Error) -> Failure {
     match &error {
         service::Error::Invalid(errors) => {

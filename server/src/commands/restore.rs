@@ -1,7 +1,7 @@
-//! `server restore`: puts a backup in the place of the SQLite database.
+//! `server restore`: replaces the SQLite database with a backup.
 //!
-//! The backup is copied, opened, read through and checked before anything that is there is touched,
-//! and takes its place in one step.
+//! The backup is copied, fully read and validated before the existing database is touched. It's then moved into place
+//! with an atomic rename.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -15,13 +15,10 @@ use super::database::{self, Hold, beside};
 use super::{Failure, explain};
 use crate::config::Config;
 
-/// How every SQLite database begins.
+/// The first bytes of every SQLite database file.
 const MAGIC: &[u8] = b"SQLite format 3\0";
 
-/// Restores `from`; `force` replaces a database that is there.
-///
-/// # Errors
-/// When a server uses the database, there is one already, or `from` is no Countersign backup.
+/// Restores the backup at `from`. An existing database is only replaced with `force`, and never while a server uses it.
 pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Failure> {
     let Some(to) = database::file(&config.database_url) else {
         return Err(t!(commands.restore_needs_sqlite).into());
@@ -30,7 +27,8 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Failur
     if to.exists() && !force {
         return Err(t!(commands.database_exists, path = to.display()).into());
     }
-    // What is left from an interrupted restore is removed, so nobody's backup may be called like this.
+    // Files with these names are removed as leftovers of an interrupted restore, so no real backup should have such a
+    // name.
     let copy = beside(&to, ".restore-read");
     let fresh = beside(&to, ".restore-checked");
     database::remove(&copy)?;
@@ -48,11 +46,12 @@ pub async fn run(config: &Config, from: &Path, force: bool) -> Result<(), Failur
     Ok(())
 }
 
-/// Writes what is in `from` to `fresh`, if all of it can be read and it is one of ours.
+/// Copies `from` to `copy`, checks that it's a fully readable Countersign database, and writes the result to
+/// `validated`.
 async fn check(from: &Path, copy: &Path, fresh: &Path) -> Result<(), Failure> {
     let no = |why: &dyn std::fmt::Display| t!(commands.not_a_backup, path = from.display(), why);
     let mut backup = File::open(from).map_err(|error| t!(commands.cannot_read, path = from.display(), error))?;
-    // The copy can be written even where the backup is read-only.
+    // Work on a copy, which is writable even if the backup is read-only.
     io::copy(&mut backup, &mut database::open_file(copy)?)
         .map_err(|error| t!(commands.cannot_copy, path = from.display(), error))?;
     let mut start = Vec::new();

@@ -1,4 +1,4 @@
-//! `server serve`: answers until it is told to stop, and then finishes what it has begun.
+//! `server serve`: runs the HTTP server and the workers, and shuts them down gracefully.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -18,16 +18,12 @@ use crate::single_sign_on::SignOn;
 use crate::state::AppState;
 use crate::{metrics, site, workers};
 
-/// How long open requests may take after the signal to stop.
+/// How long requests in flight can take after the shutdown signal.
 const GRACE: Duration = Duration::from_secs(20);
-/// How long the workers' last rounds may take after that.
+/// How long shutdown then waits for the workers to stop, and again for the database to close.
 const LAST_ROUND: Duration = Duration::from_secs(5);
 
 /// Serves until SIGTERM or Ctrl-C.
-///
-/// # Errors
-/// When the address is taken, the database cannot be opened, the settings for single sign-on cannot be used, or the signals
-/// cannot be listened to.
 pub async fn run(mut config: Config) -> Result<(), Failure> {
     let listener = listen(&mut config).await?;
     let _held = database::hold(&config.database_url, Hold::Shared)?;
@@ -38,10 +34,7 @@ pub async fn run(mut config: Config) -> Result<(), Failure> {
     serve(listener, AppState::new(config, system).with_sign_on(sign_on), note).await
 }
 
-/// Listens, and writes the port that it got into the settings.
-///
-/// # Errors
-/// When the address is taken.
+/// Binds the listen address, and stores the port that was assigned in `config`.
 pub async fn listen(config: &mut Config) -> Result<TcpListener, Failure> {
     let listener = TcpListener::bind(config.listen)
         .await
@@ -50,10 +43,7 @@ pub async fn listen(config: &mut Config) -> Result<TcpListener, Failure> {
     Ok(listener)
 }
 
-/// Answers on `listener`. `note` is printed below the address.
-///
-/// # Errors
-/// When the settings for mail or the proxy cannot be used, the address of the metrics is taken, or the signals cannot be listened to.
+/// Serves on `listener` until shutdown. Prints `note` before the line with the server's URL.
 pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<String>) -> Result<(), Failure> {
     let mailing = Mailing::of(&state.config).map_err(|error| error.to_string())?;
     let sender = Sender::with_proxies(state.system.egress(), state.config.webhook_proxies()?);
@@ -83,21 +73,21 @@ pub async fn serve(listener: TcpListener, mut state: AppState, note: Option<Stri
 
     tokio::select! {
         ended = server.into_future() => ended?,
-        () = grace_over(closing) => tracing::warn!("some requests were still open and were cut off"),
+        () = grace_over(closing) => tracing::warn!("aborted requests that were still in flight at shutdown"),
     }
-    // Each ends by itself after the round it is in; one that hangs is let go.
+    // Each worker stops after its current round. A worker that hangs is abandoned.
     let _ = tokio::time::timeout(LAST_ROUND, workers.join_all()).await;
-    // SQLite then has everything in the one file, which people copy.
+    // Closing makes SQLite move all data into the main file, so that people can copy it.
     match tokio::time::timeout(LAST_ROUND, store.close()).await {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => tracing::warn!(%error, "the database wasn't closed cleanly"),
-        Err(_) => tracing::warn!("the database was still in use and wasn't closed"),
+        Ok(Err(error)) => tracing::warn!(%error, "failed to close the database"),
+        Err(_) => tracing::warn!("failed to close the database: it's still in use"),
     }
     tracing::info!("stopped");
     Ok(())
 }
 
-/// Answers Prometheus on an address of its own, if the settings name one.
+/// Serves Prometheus metrics on a separate address, if one is configured.
 async fn measure(state: &AppState) -> Result<(), Failure> {
     let Some(address) = state.config.metrics_listen else { return Ok(()) };
     let listener =

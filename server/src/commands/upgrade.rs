@@ -1,5 +1,5 @@
-//! Brings the database up to date. A SQLite database with data is copied first: an earlier release can't open it
-//! afterwards, so the copy is the way back.
+//! Migrates the database. An outdated SQLite database is backed up first, because earlier releases can't open a
+//! migrated database. A downgrade needs that backup.
 
 use std::fmt::Display;
 use std::fs::{self, File};
@@ -10,10 +10,7 @@ use super::database::{self, beside};
 use super::{Failure, backup};
 use crate::config::Config;
 
-/// Migrates the database, which must be there.
-///
-/// # Errors
-/// The database can't be reached, its copy can't be written, or a migration fails. Nothing is migrated then.
+/// Migrates the database, which must exist. Nothing is migrated if the backup or a migration fails.
 pub async fn run(config: &Config) -> Result<(), Failure> {
     let url = &config.database_url;
     let mut turn = None;
@@ -35,13 +32,13 @@ fn not_copied(why: impl Display) -> Failure {
     t!(commands.cannot_back_up_first, why).into()
 }
 
-/// Copies an outdated database to a file beside it. Processes that start together take turns, and the answer is this
-/// one's: held until the database is migrated, so that the others find nothing to copy.
+/// Backs up an outdated database next to its file, and returns the upgrade lock. Hold the lock until the migration is
+/// done, so that processes that start at the same time don't make another backup.
 async fn back_up(url: &str, database: &Path) -> Result<File, Failure> {
     let turn = take_turn(database).await?;
     if migration::is_outdated(url).await? {
         let written = beside(database, ".unfinished");
-        // An earlier copy that was left unfinished.
+        // Remove the leftover of an interrupted backup.
         database::remove(&written)?;
         backup::write(url, &written).await?;
         let backup = keep(&written, database)?;
@@ -57,8 +54,8 @@ async fn take_turn(database: &Path) -> Result<File, Failure> {
     locked.map_err(|error| t!(commands.cannot_lock, path = path.display(), error).into())
 }
 
-/// Names the copy after this release. An earlier copy stays, and is enough if it's the same: a server whose update fails
-/// is often started again and again.
+/// Renames the backup after this release, without overwriting earlier backups. Reuses an identical earlier backup,
+/// because a server whose upgrade fails is often restarted many times.
 fn keep(written: &Path, database: &Path) -> Result<PathBuf, Failure> {
     let release = format!(".before-{}", env!("CARGO_PKG_VERSION"));
     let mut backup = beside(database, &format!("{release}.bak"));

@@ -1,27 +1,25 @@
-//! The past weeks, seen from now.
+//! Computes past timestamps for the demo, relative to the current time.
 
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta, TimeZone, Timelike, Weekday};
 use governance::Timestamp;
 use governance::zone::Tz;
 
-/// When things happened.
+/// A calendar of working days in Istanbul, counted back from `now`.
 #[derive(Clone, Copy, Debug)]
 pub struct Calendar {
     now: Timestamp,
 }
 
 impl Calendar {
-    /// The calendar as seen at `now`.
     pub fn of(now: Timestamp) -> Self {
         Self { now }
     }
 
-    /// So many minutes ago.
     pub fn ago(self, minutes: i64) -> Timestamp {
         self.now - TimeDelta::minutes(minutes)
     }
 
-    /// A time so many working days before today: Monday to Friday, 9 to 18 o'clock are working hours.
+    /// Returns a local time `days_ago` working days before today. Working hours are Monday to Friday, 9:00 to 18:00.
     pub fn workday(self, before: u32, hour: u32, minute: u32) -> Timestamp {
         let mut day = self.now.with_timezone(&Tz::Europe__Istanbul).date_naive();
         let mut left = before;
@@ -30,22 +28,22 @@ impl Calendar {
             left -= u32::from(works(day));
         }
         let time = NaiveTime::from_hms_opt(hour, minute, 0).unwrap_or_default();
-        // Istanbul has not moved its clocks since 2016, so every local time is there once.
+        // Istanbul has had no daylight saving time since 2016, so every local time is unambiguous.
         Tz::Europe__Istanbul
             .from_local_datetime(&day.and_time(time))
             .earliest()
             .map_or(self.now, |local| local.to_utc())
     }
 
-    /// A time on the last working day of last month.
+    /// Returns a local time on the last working day of the previous month.
     pub fn last_month(self, hour: u32, minute: u32) -> Timestamp {
         let month = |at: Timestamp| at.with_timezone(&Tz::Europe__Istanbul).month();
         let mut days = (1..).map(|before| self.workday(before, hour, minute));
         days.find(|at| month(*at) != month(self.now)).unwrap_or(self.now)
     }
 
-    /// The latest moment up to now before which working hours neither began nor ended for so many
-    /// minutes: what is asked for and carried out within them meets the same policies.
+    /// Returns the end of a recent window of `minutes` that doesn't cross the start or end of working hours: either
+    /// now, or `minutes` ago. The same policies apply to a request that is opened and claimed within that window.
     pub fn settled(self, minutes: i64) -> Timestamp {
         let before = self.ago(minutes);
         if working(before) == working(self.now) { self.now } else { before }
@@ -79,7 +77,7 @@ mod tests {
 
     #[test]
     fn last_month_ends_on_a_working_day() {
-        // The last day of November 2026 is a Monday, that of October a Saturday.
+        // The last day of November 2026 is a Monday, and the last day of October is a Saturday.
         for (now, at) in [
             ("2026-12-01T05:00:00Z", "2026-11-30T11:20:00Z"),
             ("2026-12-31T20:00:00Z", "2026-11-30T11:20:00Z"),

@@ -1,8 +1,7 @@
-//! The demo organization: Northwind Cloud, its people and the past weeks of its requests.
+//! Seeds the demo organization, Northwind Cloud, with members and several weeks of requests.
 //!
-//! Nothing is written but through the verbs that everybody uses, with a clock that is moved through
-//! the weeks, so the audit log tells of it as it would have been. Working hours are those of
-//! Istanbul, as in the off-hours policy.
+//! All data is written through the regular service operations with a simulated clock, so the audit log looks real.
+//! Working hours are in Istanbul time, as in the off-hours policy.
 
 mod calendar;
 mod payloads;
@@ -28,17 +27,17 @@ use service::{Error, System, notifications};
 use calendar::Calendar;
 use play::World;
 
-/// What there is to know of a new demo organization.
+/// The credentials of a newly seeded demo organization.
 #[derive(Debug)]
 pub struct Demo {
-    /// Who can log in.
+    /// The accounts that the login page offers.
     pub logins: DemoLogins,
-    /// An API token for trying REST and the command line.
+    /// An API token for trying the REST API and the CLI.
     pub token: String,
 }
 
 impl Demo {
-    /// The same as text for the terminal.
+    /// Formats the credentials for the terminal.
     pub fn note(&self) -> String {
         let widest = self.logins.0.iter().map(|login| login.email.len()).max().unwrap_or_default();
         let lines = self.logins.0.iter().map(|login| {
@@ -58,14 +57,11 @@ impl Demo {
     }
 }
 
-/// Fills an empty database.
-///
-/// # Errors
-/// As the verbs; a database that is not empty is refused by the first.
+/// Seeds the demo organization. Fails if the database isn't empty.
 pub async fn seed(system: &System) -> Result<Demo, Error> {
     let calendar = Calendar::of(system.now());
     let clock = SetClock::at(calendar.workday(26, 9, 30));
-    // Everybody may know these passwords, so hashing them well would only take time.
+    // The demo passwords are public, so strong hashing would only waste time.
     let past = System::new(system.store.clone(), Arc::new(clock.clone()), system.base_url())
         .with_hashing(Hashing::for_tests());
     let mut world = World::new(past, clock);
@@ -78,7 +74,7 @@ pub async fn seed(system: &System) -> Result<Demo, Error> {
     Ok(Demo { logins, token })
 }
 
-/// Everybody has read what they were told until an instant.
+/// Marks every member's notifications and alerts up to `until` as read.
 async fn read(world: &World, until: Timestamp) -> Result<(), Error> {
     let body = ReadBody { all: true, until: Some(until), ..ReadBody::default() };
     for person in world.people.values() {

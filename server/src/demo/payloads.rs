@@ -1,19 +1,19 @@
-//! What would change: manifests, configuration and commands as pipelines send them.
+//! Sample payloads for the demo's requests: manifests, configuration and commands.
 
 use governance::wire::requests::PayloadBody;
 use serde_json::{Value, json};
 
-/// A deployment that gets another image.
+/// Builds a payload that changes the image version of a Kubernetes deployment.
 pub fn image(app: &str, before: &str, after: &str) -> PayloadBody {
     yaml(&deployment(app, before, 4), &deployment(app, after, 4))
 }
 
-/// A deployment that gets another number of replicas.
+/// Builds a payload that changes the replica count of a Kubernetes deployment.
 pub fn replicas(app: &str, image: &str, before: u32, after: u32) -> PayloadBody {
     yaml(&deployment(app, image, before), &deployment(app, image, after))
 }
 
-/// A manifest that nothing of is there yet.
+/// Builds a payload for a new manifest, which has no previous version.
 pub fn manifest(text: &str) -> PayloadBody {
     PayloadBody {
         media_type: Some("application/yaml".to_owned()),
@@ -22,18 +22,18 @@ pub fn manifest(text: &str) -> PayloadBody {
     }
 }
 
-/// Configuration as JSON, before and after.
+/// Builds a payload that changes JSON configuration.
 pub fn settings(before: Value, after: Value) -> PayloadBody {
     PayloadBody { json: Some(after.into()), before: Some(before.into()), ..PayloadBody::default() }
 }
 
-/// What is promoted from where to where.
+/// Builds a payload that promotes a version from one environment to another.
 pub fn promotion(app: &str, version: &str, from: &str, to: &str) -> PayloadBody {
     let json = json!({ "application": app, "version": version, "from": from, "to": to, "strategy": "canary" });
     PayloadBody { json: Some(json.into()), ..PayloadBody::default() }
 }
 
-/// A command line.
+/// Builds a payload for a shell command.
 pub fn command(line: &str) -> PayloadBody {
     PayloadBody {
         media_type: Some("text/x-shellscript".to_owned()),

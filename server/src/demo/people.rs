@@ -1,4 +1,4 @@
-//! Who works at Northwind Cloud.
+//! The members, org roles and teams of the demo organization.
 
 use app::session::{DemoLogin, DemoLogins};
 use chrono::TimeDelta;
@@ -11,18 +11,18 @@ use service::{Error, tokens};
 
 use super::play::World;
 
-/// Where everyone's email address is.
+/// The domain of all demo email addresses.
 pub const DOMAIN: &str = "northwind.example";
 
 const PASSWORD: &str = "northwind-demo";
 
 struct Person {
-    /// How the stories call them.
+    /// The key that scenarios use for this person, and the local part of the email address.
     key: &'static str,
     name: &'static str,
     roles: &'static [&'static str],
     teams: &'static [&'static str],
-    /// What the login page says; those without are not offered.
+    /// The description on the login page. If `None`, the page doesn't list this person.
     offered: Option<&'static str>,
 }
 
@@ -61,7 +61,7 @@ const ROLES: [(&str, &[&str]); 3] = [
 
 const TEAMS: [&str; 4] = ["SRE", "platform", "security", "payments"];
 
-/// Sets the organization up and lets everybody join it.
+/// Creates the organization with its org roles, teams and members. Returns the logins for the login page.
 pub async fn join(world: &mut World) -> Result<DemoLogins, Error> {
     let owner = &PEOPLE[0];
     let link = setup::link(&world.system).await?;
@@ -97,7 +97,7 @@ pub async fn join(world: &mut World) -> Result<DemoLogins, Error> {
         let signed_in = invitations::accept(&world.system, secret(&invited.url), body).await?;
         world.people.insert(person.key, login::caller(&world.system, signed_in.login, None).await?);
     }
-    // The owner has a second organization, so that there is something to switch to.
+    // Give the owner a second organization, so that visitors can try the organization switcher.
     let created = organizations::create(&world.system, "Northwind Labs", &email(owner)).await?;
     let link = created.split_whitespace().find(|word| word.contains("/invitations/")).unwrap_or_default();
     let body = AcceptBody { name: owner.name.to_owned(), password: PASSWORD.to_owned() };
@@ -109,7 +109,7 @@ pub async fn join(world: &mut World) -> Result<DemoLogins, Error> {
     Ok(DemoLogins(offered.collect()))
 }
 
-/// The token that the pipeline uses, which the reader may use as well.
+/// Issues the API token of the demo's pipeline. Visitors can use it too.
 pub async fn issue_token(world: &mut World) -> Result<String, Error> {
     let scopes = ["requests.open", "requests.read", "requests.claim"].map(str::to_owned).to_vec();
     let body = TokenBody { name: "ci-pipeline".to_owned(), scopes, expires_in_days: Some(365) };
@@ -122,7 +122,7 @@ fn email(person: &Person) -> String {
     format!("{}@{DOMAIN}", person.key)
 }
 
-/// The secret at the end of a one-time address.
+/// Returns the secret at the end of a one-time link.
 fn secret(url: &str) -> &str {
     url.rsplit('/').next().unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! Plays stories: every step of every one, in the order of time.
+//! Defines demo scenarios, and runs their steps in chronological order.
 
 use std::collections::BTreeMap;
 
@@ -15,30 +15,28 @@ use governance::wire::requests::{ClaimBody, OpenBody, PayloadBody, ResultBody, R
 use service::clock::SetClock;
 use service::{Caller, Error, System, break_glass, requests, tokens};
 
-/// The organization while it is being made.
+/// The state of the demo organization during seeding.
 pub struct World {
     pub system: System,
     pub clock: SetClock,
     pub people: BTreeMap<&'static str, Caller>,
-    /// The API tokens of those who act through one.
+    /// API tokens by actor key, for actors such as the pipeline.
     pub tokens: BTreeMap<&'static str, String>,
-    /// By `project/name`.
+    /// Environment ids by `project/name`.
     pub environments: BTreeMap<String, EnvironmentId>,
 }
 
 impl World {
-    /// Nobody and nothing yet.
     pub fn new(system: System, clock: SetClock) -> Self {
         let (people, tokens) = (BTreeMap::new(), BTreeMap::new());
         Self { system, clock, people, tokens, environments: BTreeMap::new() }
     }
 
-    /// Somebody who joined.
     pub fn person(&self, key: &str) -> Result<&Caller, Error> {
-        self.people.get(key).ok_or_else(|| Error::internal(format!("nobody is called {key}")))
+        self.people.get(key).ok_or_else(|| Error::internal(format!("unknown demo person {key}")))
     }
 
-    /// Somebody who acts now. An API token is shown each time, so it was last used when it last acted.
+    /// Returns the caller for a person or token. Authenticates a token on every call, which updates its last-used time.
     async fn acting(&self, key: &str) -> Result<Caller, Error> {
         match self.tokens.get(key) {
             Some(token) => tokens::authenticate(&self.system, token).await,
@@ -47,12 +45,13 @@ impl World {
     }
 }
 
-/// One request and what came of it.
+/// A demo request, and the steps that follow it.
 #[derive(Clone, Debug)]
 pub struct Story {
     at: Timestamp,
     by: &'static str,
     asked: Asked,
+    /// Each step with its delay since the request was opened.
     then: Vec<(TimeDelta, Act)>,
 }
 
@@ -64,50 +63,49 @@ enum Asked {
     BreakGlass(Emergency),
 }
 
-/// For what somebody breaks the glass.
+/// The parameters of a break-glass session in a scenario.
 #[derive(Clone, Copy, Debug)]
 pub struct Emergency {
     pub reason: &'static str,
     pub actions: &'static [&'static str],
-    /// By `project/name`.
+    /// Environments as `project/name`.
     pub environments: &'static [&'static str],
-    /// By slug.
+    /// Cluster slugs.
     pub clusters: &'static [&'static str],
     pub minutes: i64,
 }
 
-/// What somebody did with a request.
+/// A step in a scenario. The first field is the key of the actor.
 #[derive(Clone, Debug)]
 pub enum Act {
     Review(&'static str, Verdict, &'static str),
     Retract(&'static str),
     Comment(&'static str, &'static str),
     Cancel(&'static str, &'static str),
-    /// With the approved payload; what stands in the way is recorded.
+    /// Claims the request with the approved payload. Policy violations are recorded, and don't fail the scenario.
     Claim(&'static str),
-    /// With a payload that is not the approved one.
+    /// Tries to claim the request with a different payload, which must be refused.
     ClaimAnother(&'static str),
     Report(&'static str, ResultStatus, &'static str),
-    /// Its time is over.
+    /// Runs the upkeep job, which expires overdue requests and sessions.
     Expire,
-    /// Ends the session, and says why.
+    /// Ends the break-glass session with a reason.
     EndSession(&'static str, &'static str),
-    /// What happened, whether it was justified, and what is to be done: what, by whom, in how many days.
+    /// Reviews the break-glass session with a summary, whether it was justified, and follow-ups as (task, owner, days
+    /// until due).
     ReviewSession(&'static str, &'static str, bool, &'static [(&'static str, &'static str, u64)]),
 }
 
-/// An approval.
 pub fn approve(who: &'static str, comment: &'static str) -> Act {
     Act::Review(who, Verdict::Approve, comment)
 }
 
-/// A rejection.
 pub fn reject(who: &'static str, comment: &'static str) -> Act {
     Act::Review(who, Verdict::Reject, comment)
 }
 
 impl Story {
-    /// Somebody asks for an action.
+    /// Starts a scenario in which `by` requests an action at the time `at`.
     pub fn ask(
         at: Timestamp,
         by: &'static str,
@@ -119,22 +117,21 @@ impl Story {
         Self { at, by, asked: Asked::For { body: body.into(), follows: None, named: None }, then: Vec::new() }
     }
 
-    /// Somebody freezes an environment (`project/name`).
+    /// Starts a scenario that freezes an environment, given as `project/name`.
     pub fn freeze(at: Timestamp, by: &'static str, environment: &'static str, reason: &'static str) -> Self {
         Self { at, by, asked: Asked::Freeze { environment, reason }, then: Vec::new() }
     }
 
-    /// Somebody lifts a freeze.
+    /// Starts a scenario that unfreezes an environment.
     pub fn unfreeze(at: Timestamp, by: &'static str, environment: &'static str, reason: &'static str) -> Self {
         Self { at, by, asked: Asked::Unfreeze { environment, reason }, then: Vec::new() }
     }
 
-    /// Somebody breaks the glass.
+    /// Starts a scenario with a break-glass session.
     pub fn break_glass(at: Timestamp, by: &'static str, emergency: Emergency) -> Self {
         Self { at, by, asked: Asked::BreakGlass(emergency), then: Vec::new() }
     }
 
-    /// With a payload.
     pub fn with(mut self, payload: PayloadBody) -> Self {
         if let Asked::For { body, .. } = &mut self.asked {
             body.payload = Some(payload);
@@ -142,7 +139,7 @@ impl Story {
         self
     }
 
-    /// With a name, for another one to follow it.
+    /// Names the scenario, so that a later scenario can resubmit its request.
     pub fn named(mut self, name: &'static str) -> Self {
         if let Asked::For { named, .. } = &mut self.asked {
             *named = Some(name);
@@ -150,7 +147,7 @@ impl Story {
         self
     }
 
-    /// Asks again for what an earlier story asked for.
+    /// Makes the request a resubmission of the request in the named scenario.
     pub fn following(mut self, name: &'static str) -> Self {
         if let Asked::For { follows, .. } = &mut self.asked {
             *follows = Some(name);
@@ -158,14 +155,14 @@ impl Story {
         self
     }
 
-    /// Then, so many minutes after it was asked for, something happens.
+    /// Adds a step that happens `minutes` after the request was opened.
     pub fn then(mut self, minutes: i64, act: Act) -> Self {
         self.then.push((TimeDelta::minutes(minutes), act));
         self
     }
 }
 
-/// The request of a story that has begun.
+/// The request of a scenario that has started.
 struct Begun {
     id: RequestId,
     digest: Digest,
@@ -173,10 +170,7 @@ struct Begun {
     session: Option<BreakGlassSessionId>,
 }
 
-/// Plays all of them.
-///
-/// # Errors
-/// As the verbs: then a story cannot have happened as it is told.
+/// Runs the steps of all scenarios in chronological order. Fails if the service refuses a step unexpectedly.
 pub async fn play(world: &mut World, stories: Vec<Story>) -> Result<(), Error> {
     let mut steps: Vec<(Timestamp, usize, Option<&Act>)> = Vec::new();
     for (number, story) in stories.iter().enumerate() {
@@ -210,7 +204,7 @@ async fn begin(
     let system = &world.system;
     let caller = &world.acting(story.by).await?;
     let environment = |name: &str| {
-        world.environments.get(name).copied().ok_or_else(|| Error::internal(format!("there is no environment {name}")))
+        world.environments.get(name).copied().ok_or_else(|| Error::internal(format!("unknown demo environment {name}")))
     };
     let gated = match &story.asked {
         Asked::For { body, follows, named: name } => {
@@ -250,7 +244,7 @@ async fn begin_session(world: &World, caller: &Caller, emergency: &Emergency) ->
         understood: true,
     };
     let Started::Active { session } = break_glass::start(&world.system, caller, &body, None).await? else {
-        return Err(Error::internal("a session of the demo waits for approval"));
+        return Err(Error::internal("a demo break-glass session unexpectedly requires approval"));
     };
     let digest = requests::show(&world.system, caller, session.request).await?.payload.digest;
     Ok(Begun { id: session.request, digest, claim: None, session: Some(session.id) })
@@ -261,7 +255,7 @@ async fn go_on(world: &World, request: &mut Begun, act: &Act) -> Result<(), Erro
     match act {
         Act::Review(who, verdict, comment) => {
             let who = &world.acting(who).await?;
-            // Whoever approves an older one in these stories means it.
+            // Acknowledge any newer request, because scenarios review superseded requests on purpose.
             let superseded_by = requests::show(system, who, id).await?.superseded_by.map(|newer| newer.number);
             let body = ReviewBody { superseded_by, ..ReviewBody::new(*verdict, *comment) };
             requests::review(system, who, id, body).await.map(drop)
@@ -270,7 +264,7 @@ async fn go_on(world: &World, request: &mut Begun, act: &Act) -> Result<(), Erro
         Act::Comment(who, text) => requests::comment(system, &world.acting(who).await?, id, text, None).await.map(drop),
         Act::Cancel(who, comment) => requests::cancel(system, &world.acting(who).await?, id, comment).await.map(drop),
         Act::Claim(who) => {
-            // Whoever runs an older one means it, too.
+            // Scenarios also claim superseded requests on purpose.
             let body = ClaimBody { allow_older: true, ..ClaimBody::of(request.digest) };
             match requests::claim(system, &world.acting(who).await?, id, body, None).await {
                 Ok(claim) => request.claim = Some(claim.claim_id),

@@ -1,5 +1,5 @@
-//! What gates the work at Northwind Cloud: the first three presets, a policy for commands on
-//! clusters, and one that is only observed.
+//! The policies of the demo organization: the first three presets, a policy for cluster commands, and a policy in
+//! observe mode.
 
 use chrono::TimeDelta;
 use governance::policy::draft::{ApproversBody, ConditionsBody, QuorumBody};
@@ -13,8 +13,8 @@ use super::play::World;
 
 const WHY: &str = "Roll-out of the new change policy";
 
-/// Creates the policies and binds them, all at once: each for itself, the later ones would have to
-/// pass the gates of the earlier.
+/// Creates and binds all policies in one operation. If they were applied one by one, the later policies would require
+/// approval under the earlier ones.
 pub async fn bind(world: &mut World) -> Result<(), Error> {
     let olivia = world.person("olivia")?.clone();
     let mut policies: Vec<PolicyBody> = presets().into_iter().take(3).map(|preset| preset.body).collect();

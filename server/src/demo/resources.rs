@@ -1,4 +1,4 @@
-//! What Northwind Cloud runs.
+//! The clusters, projects and environments of the demo organization.
 
 use chrono::TimeDelta;
 use governance::ids::EnvironmentId;
@@ -8,9 +8,10 @@ use service::directory::{clusters, environments, projects};
 
 use super::play::World;
 
+/// The slug, name and environment of each cluster.
 const CLUSTERS: [(&str, &str, &str); 2] = [("eu-1", "Frankfurt", "production"), ("us-1", "Virginia", "production")];
 
-/// Each project, and the cluster that hosts its production.
+/// The slug and name of each project, and the cluster that hosts its production environment.
 const PROJECTS: [(&str, &str, &str); 3] =
     [("api", "Public API", "eu-1"), ("checkout", "Checkout", "eu-1"), ("data-pipeline", "Data pipeline", "us-1")];
 

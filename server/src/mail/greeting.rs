@@ -1,17 +1,17 @@
-//! The name with which a mail server is greeted.
+//! Chooses the host name for the SMTP `EHLO` greeting.
 
 use lettre::message::Mailbox;
 use lettre::transport::smtp::extension::ClientId;
 use reqwest::Url;
 
-/// The host at which people reach this server. Many mail servers refuse names without a domain and bare IP addresses, so
-/// where it has no other, such as on one's own machine, the domain of the sender stands in.
+/// Returns the host of the public URL. Many mail servers reject unqualified names and bare IP addresses, so for such a
+/// host, as in local development, the sender's domain is used instead.
 pub fn greeting(public_url: &str, from: &Mailbox) -> ClientId {
     let name = [public_url, from.email.domain()].into_iter().find_map(full_name);
     name.map_or_else(ClientId::default, ClientId::Domain)
 }
 
-/// The full name of the host in an address, which may lack its scheme.
+/// Returns the fully qualified domain name of a URL's host, if it has one. The scheme is optional.
 fn full_name(address: &str) -> Option<String> {
     let with_scheme = if address.contains("://") { address.to_owned() } else { format!("https://{address}") };
     let url = Url::parse(&with_scheme).ok()?;

@@ -1,4 +1,4 @@
-//! A letter with its addresses and headers.
+//! Builds the MIME message for an outgoing email.
 
 use governance::Timestamp;
 use lettre::message::header::{ContentType, Header, HeaderName, HeaderValue};
@@ -7,11 +7,8 @@ use lettre::{Address, Message};
 use messages::mail::Letter;
 use service::outbox::OutgoingMail;
 
-/// Puts a message together (RFC 5322). Its id is the same in every attempt, and letters about one request to one member
-/// answer the same id, so that mail programs show them together.
-///
-/// # Errors
-/// Why it cannot be sent to this address.
+/// Builds an RFC 5322 message. The `Message-ID` is the same for every attempt. All emails to a member about one request
+/// reply to the same id, so that mail clients thread them.
 pub fn message(mail: &OutgoingMail, from: &Mailbox, at: Timestamp) -> Result<Message, String> {
     let Letter { subject, text, html, thread, unsubscribe } = &mail.letter;
     let address = mail.to_address.parse::<Address>().map_err(|error| format!("{}: {error}", mail.to_address))?;
@@ -22,7 +19,7 @@ pub fn message(mail: &OutgoingMail, from: &Mailbox, at: Timestamp) -> Result<Mes
         .subject(subject.clone())
         .date(at.into())
         .message_id(Some(format!("<{}@{domain}>", mail.id)))
-        // Who is away need not say so to a machine (RFC 3834 §5).
+        // Suppress out-of-office replies (RFC 3834 §5).
         .header(AutoSubmitted("auto-generated".to_owned()));
     if let Some(thread) = thread {
         let thread = format!("<{thread}@{domain}>");
@@ -38,11 +35,11 @@ pub fn message(mail: &OutgoingMail, from: &Mailbox, at: Timestamp) -> Result<Mes
     builder.multipart(both).map_err(|error| error.to_string())
 }
 
-/// Where the reader chooses not to be told (RFC 2369).
+/// The header with the unsubscribe link (RFC 2369).
 #[derive(Clone)]
 struct ListUnsubscribe(String);
 
-/// That a machine wrote it (RFC 3834).
+/// The header that marks an email as automatically generated (RFC 3834).
 #[derive(Clone)]
 struct AutoSubmitted(String);
 

@@ -1,5 +1,5 @@
-//! Sending email: the connections. What is sent, when, and what follows from an attempt is decided in
-//! `messages::mail`; what is due, and what became of it, is kept by `service::outbox`.
+//! Email transport. `messages::mail` decides the content, timing and retries, and `service::outbox` stores the queue
+//! and the results.
 
 mod greeting;
 mod message;

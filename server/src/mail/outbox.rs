@@ -1,4 +1,4 @@
-//! The transport of the mail outboxes.
+//! Implements the outbox transport for emails.
 
 use messages::mail::Outcome;
 use service::System;

@@ -1,5 +1,4 @@
-//! Conversations with a mail server, one for each mail: only so is it known whether the server refused the connection or
-//! the mail.
+//! The SMTP client. Opens one connection per email, to distinguish a refused connection from a rejected email.
 
 use std::error::Error as _;
 use std::time::Duration;
@@ -15,13 +14,11 @@ use secrecy::{ExposeSecret, SecretString};
 
 use crate::tls;
 
-/// How long connecting may take.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// How long the server's goodbye is waited for.
 const GOODBYE: Duration = Duration::from_secs(5);
 
-/// A mail server, and how to speak to it; cheap to clone.
+/// The connection settings for an SMTP server. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Relay {
     host: String,
@@ -32,13 +29,11 @@ pub struct Relay {
 }
 
 impl Relay {
-    /// The mail server that an address names: `smtps://` (TLS from the start), or `smtp://` (with `?tls=required` or
-    /// `?tls=opportunistic` for STARTTLS). `password` stands for the one in the address; a path (`/NAME`) for `greeting`.
-    ///
-    /// # Errors
-    /// Why it cannot be used, without the address itself.
+    /// Parses `smtps://` (implicit TLS) or `smtp://` (STARTTLS with `?tls=required` or `?tls=opportunistic`).
+    /// `password` overrides the password in the URL, and a path (`/NAME`) overrides `greeting`. Errors never include
+    /// the URL, which can contain a password.
     pub fn of(url: &str, password: Option<&SecretString>, greeting: ClientId) -> Result<Self, String> {
-        // Another part of the process may have been first.
+        // Ignore the error if the crypto provider is already installed.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let url = Url::parse(url).map_err(|error| error.to_string())?;
         let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();
@@ -71,16 +66,16 @@ impl Relay {
         })
     }
 
-    /// Offers a mail once.
+    /// Makes one attempt to send an email.
     pub async fn send(&self, envelope: &Envelope, mail: &[u8]) -> Outcome {
         let mut connection = match self.connect().await {
             Ok(connection) => connection,
-            // It was not told of the mail yet, so whatever it says is no word on that.
+            // The server hasn't seen the email yet, so this error isn't a rejection of the email.
             Err(error) => return Outcome::Failed(in_words(&error)),
         };
         match connection.send(envelope, mail).await {
             Ok(_) => {
-                // The server has it, whatever comes of the goodbye.
+                // The server has accepted the email, even if `QUIT` fails.
                 tokio::spawn(async move { tokio::time::timeout(GOODBYE, connection.quit()).await.is_ok() });
                 Outcome::Sent
             }
@@ -93,7 +88,7 @@ impl Relay {
         }
     }
 
-    /// Connects, greets, encrypts and signs in.
+    /// Connects, sends `EHLO`, starts TLS and authenticates.
     async fn connect(&self) -> Result<AsyncSmtpConnection, Error> {
         let from_the_start = match &self.tls {
             Tls::Wrapper(parameters) => Some(parameters.clone()),
@@ -117,15 +112,13 @@ impl Relay {
     }
 }
 
-/// A part of an address without percent-encoding.
 fn decoded(text: &str) -> String {
-    // What a form would read as its own.
+    // Escape the characters that the form parser would treat as syntax.
     let text = text.replace('+', "%2B").replace('&', "%26").replace('=', "%3D");
     form_urlencoded::parse(text.as_bytes()).map(|(name, _)| name.into_owned()).collect()
 }
 
-/// What went wrong, as a sentence without a full stop: what the server answered, what is wrong with TLS, or the innermost
-/// cause in its own words.
+/// Describes the TLS problem, the server's response, or the root cause, as a sentence without a final period.
 fn in_words(error: &Error) -> String {
     if let Some(bad) = tls::cause(error) {
         return t!(email.tls_failed, why = tls::in_words(bad));

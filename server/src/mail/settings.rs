@@ -1,4 +1,4 @@
-//! Where mail goes out, as the configuration says it.
+//! Builds the mailer from the server's configuration.
 
 use std::path::PathBuf;
 
@@ -9,45 +9,35 @@ use super::Transport;
 use super::greeting::greeting;
 use crate::config::Config;
 
-/// How mail is sent, and from whom.
+/// The transport and sender address for outgoing email.
 #[derive(Clone, Debug)]
 pub struct Mailing {
-    /// What makes the connections.
     pub transport: Transport,
-    /// The sender.
     pub from: Mailbox,
 }
 
-/// Why the settings for mail cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum BadMail {
-    /// Without a sender nothing can be sent.
+    /// A mail server is configured without a sender.
     #[error("{}", t!(settings.needs_sender))]
     NoSender,
-    /// A sender alone sends nothing.
+    /// A sender is configured without a mail server.
     #[error("{}", t!(settings.needs_mail_server))]
     NoServer,
-    /// The sender is none.
     #[error("{}", t!(settings.sender_invalid, error = .0))]
     Sender(String),
-    /// The address of the mail server is none. It is not repeated: it may hold a password.
+    /// The message leaves out the URL, because it can contain a password.
     #[error("{}", t!(settings.mail_url_invalid, why = .0))]
     Server(String),
-    /// The password cannot be read.
     #[error("{}", t!(settings.mail_password_unreadable, file = .file.display(), why = .why))]
     Password {
-        /// The file that should hold it.
         file: PathBuf,
-        /// Why.
         why: String,
     },
 }
 
 impl Mailing {
-    /// What the settings say; `None` where they name no mail server.
-    ///
-    /// # Errors
-    /// Where they cannot be used.
+    /// Returns `None` if email isn't configured.
     pub fn of(config: &Config) -> Result<Option<Self>, BadMail> {
         let settings = &config.mail;
         let (url, from) = match (&settings.smtp_url, &settings.mail_from) {

@@ -1,4 +1,4 @@
-//! Through what mail goes out: a mail server, or a folder for trying it out.
+//! Delivers email to an SMTP server, or to a folder for testing.
 
 use std::path::{Path, PathBuf};
 
@@ -11,21 +11,17 @@ use uuid::Uuid;
 
 use super::relay::Relay;
 
-/// What sends; cheap to clone.
+/// The destination of outgoing email. Cheap to clone.
 #[derive(Clone, Debug)]
 pub enum Transport {
-    /// A mail server.
     Smtp(Box<Relay>),
-    /// Writes one `.eml` a mail into this folder.
+    /// Writes one `.eml` file per email into this folder.
     Folder(PathBuf),
 }
 
 impl Transport {
-    /// The transport that an address names: a mail server, greeted with `greeting` unless the address names another one
-    /// (`smtp://HOST/NAME`), or `file:///FOLDER`. `password` stands for the one in the address.
-    ///
-    /// # Errors
-    /// Why it cannot be used, without the address itself.
+    /// Parses `file:///FOLDER` or an SMTP URL. `password` overrides the password in the URL, and `smtp://HOST/NAME`
+    /// overrides `greeting`. Errors never include the URL, which can contain a password.
     pub fn of(url: &str, password: Option<&SecretString>, greeting: ClientId) -> Result<Self, String> {
         let Some(folder) = url.strip_prefix("file://") else {
             return Relay::of(url, password, greeting).map(|relay| Self::Smtp(Box::new(relay)));
@@ -34,7 +30,7 @@ impl Transport {
         if folder.is_absolute() { Ok(Self::Folder(folder)) } else { Err(t!(settings.mail_folder_relative).to_owned()) }
     }
 
-    /// Sends a mail once. `id` names the file where it is one.
+    /// Makes one attempt to send an email. The folder transport uses `id` as the file name.
     pub async fn send(&self, id: Uuid, message: Message) -> Outcome {
         match self {
             Self::Folder(folder) => match write(folder.clone(), id, message.formatted()).await {
@@ -55,7 +51,7 @@ impl Transport {
 async fn write(folder: PathBuf, id: Uuid, text: Vec<u8>) -> std::io::Result<()> {
     let work = move || {
         std::fs::create_dir_all(&folder)?;
-        // Whoever looks into the folder sees whole mails only.
+        // Write and then rename, so that readers never see a partial `.eml` file.
         let (part, whole) = (named(&folder, id, "part"), named(&folder, id, "eml"));
         std::fs::write(&part, text)?;
         std::fs::rename(part, whole)

@@ -1,4 +1,4 @@
-//! How long requests wait for people, and what is overdue: the figures of insights, asked for anew whenever somebody looks.
+//! Approval metrics, such as wait times and overdue reviews. They're loaded from insights on every scrape.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,13 +11,13 @@ use service::System;
 use service::insights::{self, Gauges};
 use tokio::sync::{Mutex, MutexGuard};
 
-/// How long the other metrics wait for the database.
+/// How long a scrape waits for the database before it responds without the approval metrics.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The labels of a value, besides its organization.
+/// The labels of a sample, except for the organization.
 type Labels = Vec<(&'static str, String)>;
 
-/// A metric's name, what it means, and its values for one organization.
+/// A metric's name, its help text, and a function that returns its samples for one organization.
 type Metric = (&'static str, &'static str, fn(&InsightsView) -> Vec<(Labels, u64)>);
 
 const METRICS: [Metric; 11] = [
@@ -52,7 +52,8 @@ fn one(value: u64) -> Vec<(Labels, u64)> {
     vec![(Labels::new(), value)]
 }
 
-/// Groups that share a name also get the label `id`, or one would overwrite the other.
+/// Returns the wait times of each group. Groups that share a name also get an `id` label, so that they don't overwrite
+/// each other.
 fn waits_by(label: &'static str, groups: &[GroupView]) -> Vec<(Labels, u64)> {
     let mut values = Vec::new();
     for group in groups {
@@ -78,9 +79,9 @@ fn waits(waits: &WaitsView, of: &[(&'static str, String)]) -> Vec<(Labels, u64)>
 
 #[derive(Clone, Default)]
 pub(super) struct Waiting {
-    /// In the order of [`METRICS`].
+    /// One gauge family per entry of [`METRICS`], in the same order.
     families: Arc<[Family<Labels, Gauge>; METRICS.len()]>,
-    /// Who looks while another one does waits, and reads whole figures.
+    /// Serializes scrapes, so that no scrape reads half-updated gauges.
     one: Arc<Mutex<()>>,
 }
 
@@ -93,8 +94,8 @@ impl Waiting {
         all
     }
 
-    /// Asks for the figures. Where the database doesn't answer there are none, rather than old ones. They stay as they are
-    /// while the guard is held.
+    /// Reloads the gauges, which then don't change while the returned guard is held. If the query fails or times out,
+    /// clears them instead of reporting stale values.
     pub(super) async fn look(&self, system: &System) -> MutexGuard<'_, ()> {
         let whole = self.one.lock().await;
         let found = match tokio::time::timeout(PATIENCE, insights::gauges(system)).await {
@@ -104,7 +105,7 @@ impl Waiting {
                 Vec::new()
             }
             Err(_) => {
-                tracing::warn!("the metrics of approvals are missing: the database took too long");
+                tracing::warn!("failed to load the approval metrics: the query timed out");
                 Vec::new()
             }
         };

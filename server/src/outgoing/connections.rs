@@ -1,4 +1,4 @@
-//! Connections to addresses that may be called, and to no others.
+//! An HTTP client that only connects to allowed IP addresses, to prevent SSRF.
 
 use std::error::Error as _;
 use std::net::IpAddr;
@@ -13,14 +13,14 @@ use super::Proxies;
 use super::names::{Names, resolve};
 use crate::tls;
 
-/// How long a connection is kept for what follows. Many servers close theirs after 5 seconds, and what is sent at that moment
-/// is lost.
+/// How long an idle connection stays in the pool. Many servers close connections after 5 seconds, and a request that is
+/// sent at that moment is lost.
 const IDLE: Duration = Duration::from_secs(2);
 
-/// How long a name is looked up before it's left to the proxy. In a closed network, the name server can be silent.
+/// How long a DNS lookup can take before resolution is left to the proxy. In a closed network, DNS might never respond.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What makes connections; cheap to clone.
+/// An HTTP client that enforces the allowed networks and the proxy settings. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Connections {
     direct: Clients,
@@ -30,7 +30,8 @@ pub struct Connections {
     unresolved: Unresolved,
 }
 
-/// Which calls go to the proxy although their name can't be resolved here, so that its addresses can't be checked.
+/// Whether a request can go to the proxy when its host doesn't resolve locally, so that its IP addresses can't be
+/// checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unresolved {
     Refuse,
@@ -38,24 +39,23 @@ pub enum Unresolved {
     Allow,
 }
 
-/// A client for each scheme. TLS is set up when something is sent for the first time: a server that sends nothing needs none,
-/// and one that cannot have it serves all the same.
+/// One client per scheme. Each is built on first use, so that a server that can't set up TLS still starts.
 #[derive(Clone, Debug)]
 struct Clients {
     https: Arc<LazyClient>,
     http: Arc<LazyClient>,
 }
 
-/// A client, or why there is none on this machine, such as one without certificates of authorities.
+/// A client that is built on first use. Building can fail, such as on a machine without CA certificates.
 type LazyClient = LazyLock<Result<Client, Fault>, Box<dyn FnOnce() -> Result<Client, Fault> + Send>>;
 
 impl Clients {
-    /// `configure` also gets whether the client is the one for HTTPS. No client follows redirects.
+    /// The second argument of `configure` is true for the HTTPS client. Neither client follows redirects.
     fn new(configure: impl Fn(ClientBuilder, bool) -> reqwest::Result<ClientBuilder> + Clone + Send + 'static) -> Self {
         let lazily = |is_https| {
             let configure = configure.clone();
             Arc::new(LazyClient::new(Box::new(move || {
-                // Another part of the process can have been first.
+                // Ignore the error if the crypto provider is already installed.
                 let _ = rustls::crypto::ring::default_provider().install_default();
                 let client = Client::builder().user_agent(concat!("Countersign/", env!("CARGO_PKG_VERSION")));
                 let client =
@@ -73,7 +73,7 @@ impl Clients {
 }
 
 impl Connections {
-    /// Connections to the public internet, and to `allow` besides.
+    /// Creates a client that can reach the public internet and the networks in `allow`.
     pub fn new(allow: &[Network], proxies: Proxies, unresolved: Unresolved) -> Self {
         let allow: Arc<[Network]> = allow.into();
         let (networks, by_scheme) = (allow.clone(), proxies.clone());
@@ -90,14 +90,11 @@ impl Connections {
         Self { direct, proxied, allow, proxies, unresolved }
     }
 
-    /// Starts a request.
-    ///
-    /// # Errors
-    /// The address can't be read, or can't be called.
+    /// Starts building a request. Fails if the URL is invalid or its destination isn't allowed.
     pub async fn request(&self, method: Method, url: &str) -> Result<RequestBuilder, Fault> {
         let endpoint = Endpoint::from_str(url).map_err(|bad| Fault::Connection(bad.to_string()))?;
         if let Some(address) = endpoint.address() {
-            // What is no name is never resolved.
+            // Check an IP literal here, because it never passes through the resolver.
             endpoint.callable(&[address], &self.allow)?;
         }
         if !self.proxies.intercepts(&endpoint) {
@@ -105,8 +102,9 @@ impl Connections {
         }
         let client = self.proxied.get(&endpoint)?;
         match self.check_name(&endpoint).await? {
-            // The proxy resolves a name again, and can get another address. With TLS, that address would need a certificate for
-            // the name before it gets a request. Without, the proxy gets the address that was checked.
+            // The proxy resolves the host again, and could get a different IP address. With TLS, that address needs a
+            // certificate for the host before it receives the request. Without TLS, give the proxy the address that was
+            // checked.
             Some(address) if !endpoint.is_https() => {
                 let mut url = Url::parse(url).map_err(|error| Fault::Connection(error.to_string()))?;
                 let host = url.authority().to_owned();
@@ -117,7 +115,7 @@ impl Connections {
         }
     }
 
-    /// Returns why a request to `url` got no answer, and names the proxy if the connection to it failed.
+    /// Converts the error of a request to `url`. Mentions the proxy if connecting through it failed.
     pub fn fault(&self, url: &str, error: &reqwest::Error) -> Fault {
         let is_proxied = Endpoint::from_str(url).is_ok_and(|endpoint| self.proxies.intercepts(&endpoint));
         match fault(error) {
@@ -126,7 +124,8 @@ impl Connections {
         }
     }
 
-    /// Checks every address of a name, since the proxy can choose any. Returns the first, if it has one here.
+    /// Checks every IP address of the host, because the proxy can choose any of them. Returns the first, or `None` for
+    /// an IP literal or a host that is left to the proxy to resolve.
     async fn check_name(&self, endpoint: &Endpoint) -> Result<Option<IpAddr>, Fault> {
         if endpoint.address().is_some() {
             return Ok(None);
@@ -151,8 +150,7 @@ impl Connections {
     }
 }
 
-/// Why there was no answer: what the name's resolution refused, what is wrong with TLS, or the innermost cause in its own
-/// words.
+/// Extracts the TLS problem, the resolver's refusal, or the root cause from a request error.
 fn fault(error: &reqwest::Error) -> Fault {
     if let Some(bad) = tls::cause(error) {
         return Fault::Tls(tls::in_words(bad));

@@ -1,7 +1,7 @@
-//! Sending events to webhooks and requests to executors: the connections. What is sent, signed how, and what an answer
-//! means is decided in `messages::outgoing` and `governance::execution`; what is due, and what became of it, is kept
-//! by `service::outbox`. Providers of single sign-on are called through the same
-//! connections.
+//! Outgoing HTTP, for webhooks, executors and single sign-on providers.
+//!
+//! `messages::outgoing` and `governance::execution` build and sign the messages, and interpret the responses.
+//! `service::outbox` stores the queue and the results.
 
 pub mod connections;
 mod names;

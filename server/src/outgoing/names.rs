@@ -1,4 +1,4 @@
-//! Resolving the names of receivers, so that only addresses which may be called are connected to.
+//! A DNS resolver that only returns IP addresses that outgoing requests are allowed to reach.
 
 use std::net::{IpAddr, SocketAddr};
 use std::str::FromStr;
@@ -7,13 +7,13 @@ use std::sync::Arc;
 use messages::outgoing::{Endpoint, Fault, Network};
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 
-/// Resolves names for connections by one scheme, and gives the addresses that may be called. The connection is
-/// made to one of these: the name is not resolved a second time.
+/// The resolver for one URL scheme. The client connects to an address that was checked here without a second lookup,
+/// which prevents DNS rebinding.
 #[derive(Debug)]
 pub struct Names {
     /// `https` or `http`.
     pub scheme: &'static str,
-    /// What may be called besides the public internet.
+    /// The networks that are allowed in addition to the public internet.
     pub allow: Arc<[Network]>,
 }
 
@@ -28,11 +28,11 @@ async fn look_up(scheme: &str, name: &str, allow: &[Network]) -> Result<Addrs, F
     let found = resolve(name).await;
     let endpoint = Endpoint::from_str(&format!("{scheme}://{name}")).map_err(|_| Fault::Unresolved(name.to_owned()))?;
     let callable = endpoint.callable(&found, allow)?;
-    // Port 0 stands for the one of the address.
+    // The client replaces port 0 with the URL's port.
     Ok(Box::new(callable.into_iter().map(|address| SocketAddr::new(address, 0))))
 }
 
-/// Returns the addresses of a name, or none if it can't be resolved.
+/// Returns the IP addresses of a host, or an empty list if the lookup fails.
 pub(super) async fn resolve(name: &str) -> Vec<IpAddr> {
     tokio::net::lookup_host((name, 0)).await.into_iter().flatten().map(|address| address.ip()).collect()
 }

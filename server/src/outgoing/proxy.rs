@@ -1,4 +1,4 @@
-//! Outgoing proxies, and the hosts that are called without them.
+//! Proxy settings for outgoing requests, including the hosts that bypass the proxy.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,16 +7,16 @@ use hyper_util::client::proxy::matcher::Matcher;
 use messages::outgoing::Endpoint;
 use reqwest::Url;
 
-/// The proxies for one kind of call. There are none by default.
+/// The HTTP and HTTPS proxies for a client. The default is no proxy.
 #[derive(Clone, Default)]
 pub struct Proxies {
     https: Option<Url>,
     http: Option<Url>,
-    /// Says which hosts need a proxy.
+    /// Matches the hosts that go through a proxy. `None` if all hosts bypass it.
     hosts: Option<Arc<Matcher>>,
 }
 
-/// Leaves out the addresses, which can contain passwords.
+/// Leaves out the proxy URLs, which can contain passwords.
 impl fmt::Debug for Proxies {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Proxies").field("https", &self.https.is_some()).field("http", &self.http.is_some()).finish()
@@ -24,8 +24,8 @@ impl fmt::Debug for Proxies {
 }
 
 impl Proxies {
-    /// Reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, also in lower case. This machine is never called through them. A value
-    /// that can't be used is logged and ignored, since it can be meant for other programs.
+    /// Reads `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, in upper or lower case. Loopback always bypasses the proxy. An
+    /// invalid value is logged and ignored, because it could be meant for other programs.
     pub fn from_env() -> Self {
         let read = |name: &str| {
             let names = [name.to_owned(), name.to_lowercase()];
@@ -36,10 +36,8 @@ impl Proxies {
         Self::new(proxy("HTTPS_PROXY"), proxy("HTTP_PROXY"), &except)
     }
 
-    /// Uses one proxy for all hosts but those in `except`, a list in the form of `NO_PROXY`.
-    ///
-    /// # Errors
-    /// Says what the address must be, without repeating it.
+    /// Uses one proxy for all hosts except those in `except`, a list in `NO_PROXY` format. The error never includes the
+    /// proxy URL.
     pub fn for_all(proxy: &str, except: &str) -> Result<Self, &'static str> {
         let proxy = Some(proxy.trim()).filter(|proxy| !proxy.is_empty()).map(parse).transpose()?;
         Ok(Self::new(proxy.clone(), proxy, except))
@@ -55,7 +53,7 @@ impl Proxies {
         if is_https { self.https.as_ref() } else { self.http.as_ref() }
     }
 
-    /// Whether an address is called through a proxy.
+    /// Whether requests to the endpoint go through a proxy.
     pub(super) fn intercepts(&self, endpoint: &Endpoint) -> bool {
         let needs_proxy = |hosts: &Arc<Matcher>| {
             format!("http://{}", endpoint.host()).parse().is_ok_and(|host| hosts.intercept(&host).is_some())
@@ -64,7 +62,7 @@ impl Proxies {
     }
 }
 
-/// Reads the address of a proxy. Without a scheme it's `http://`, as for curl.
+/// Parses a proxy URL. The scheme defaults to `http://`, as in curl.
 fn parse(text: &str) -> Result<Url, &'static str> {
     let text = text.trim();
     let url = if text.contains("://") { Url::parse(text) } else { Url::parse(&format!("http://{text}")) };

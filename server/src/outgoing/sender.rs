@@ -1,4 +1,4 @@
-//! One attempt to send something.
+//! Makes single HTTP delivery attempts to webhooks and executors.
 
 use std::time::{Duration, Instant};
 
@@ -12,13 +12,14 @@ use super::Proxies;
 use super::connections::{Connections, Unresolved};
 use crate::workers::outbox::Transport;
 
-/// How long an attempt may take, from the name's resolution to the head of the answer.
+/// The time limit for an attempt, from the DNS lookup until the response headers arrive.
 const PATIENCE: Duration = Duration::from_secs(15);
 
-/// How long the body of an answer is waited for. The status is known by then, and counts whatever comes of the body.
+/// The time limit for reading the response body. The status is already known by then, and counts even if the body never
+/// arrives.
 const BODY_PATIENCE: Duration = Duration::from_secs(3);
 
-/// What a body is: CloudEvents in structured mode, or a message.
+/// Returns the request's content type: CloudEvents in structured mode, or plain JSON for Slack.
 const fn media_type(format: Format) -> &'static str {
     match format {
         Format::Standard => "application/cloudevents+json; charset=utf-8",
@@ -26,12 +27,12 @@ const fn media_type(format: Format) -> &'static str {
     }
 }
 
-/// What sends to webhooks and executors; cheap to clone.
+/// The outbox transport for webhooks and executors. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Sender(Connections);
 
 impl Sender {
-    /// A sender that may call the public internet, and `allow` besides.
+    /// Creates a sender that can reach the public internet and the networks in `allow`.
     pub fn new(allow: &[Network]) -> Self {
         Self::with_proxies(allow, Proxies::default())
     }
@@ -40,7 +41,8 @@ impl Sender {
         Self(Connections::new(allow, proxies, Unresolved::Refuse))
     }
 
-    /// The answer that came back, with its body still to be read.
+    /// Sends the request, and returns the response with its body unread. Signs the standard format with the Unix time
+    /// `at`.
     async fn post(&self, outgoing: HttpPost<'_>, at: i64) -> Result<Response, Fault> {
         let request = self.0.request(Method::POST, outgoing.url).await?;
         let id = outgoing.id.to_string();
@@ -82,7 +84,8 @@ impl<M: HttpMessage + Sync> Transport<M> for Sender {
     }
 }
 
-/// As much of the body as is kept. What breaks off or does not come in time changes nothing: the status is known.
+/// Reads the start of the response body, up to the size that is stored. Ignores errors and timeouts, because the status
+/// is already known.
 async fn beginning(mut response: Response) -> Vec<u8> {
     let mut body = Vec::new();
     let reading = async {
@@ -93,7 +96,7 @@ async fn beginning(mut response: Response) -> Vec<u8> {
             }
         }
     };
-    // What came until then is kept.
+    // On a timeout, keep the bytes that were read so far.
     let _ = tokio::time::timeout(BODY_PATIENCE, reading).await;
     body.truncate(RESPONSE_MOST);
     body

@@ -1,4 +1,4 @@
-//! `/actions`.
+//! REST endpoints for built-in and custom actions (`/actions`).
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -25,7 +25,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// List actions
 ///
-/// Built-in actions first, then the organization's own by key, archived ones included.
+/// Lists the built-in actions first, then the organization's own actions by key. Includes archived actions.
 #[utoipa::path(get, path = "/actions", tag = "Actions", params(Paging),
     responses((status = 200, description = "One page of actions", body = Page<ActionView>)))]
 async fn list(
@@ -38,8 +38,8 @@ async fn list(
 
 /// Define an action
 ///
-/// Only `key` is required. Policies for all actions protect it at once. If the organization has the same action already,
-/// nothing changes. Needs `policies.manage`.
+/// Only `key` is required. Policies that cover all actions apply to the new action immediately. If the organization
+/// already has the same action, nothing changes. Needs `policies.manage`.
 #[utoipa::path(post, path = "/actions", tag = "Actions",
     responses((status = 201, description = "The action", body = ActionView)))]
 async fn create(
@@ -65,9 +65,9 @@ async fn show(
 
 /// Change an action
 ///
-/// Replaces everything but the key, which you can leave out. Earlier requests keep the definition that they were opened
-/// with. Refused if requests could get around a protected policy or a freeze, and if the action has a schema and
-/// `payloadSchema` is left out. Needs `policies.manage`.
+/// Replaces every field except the key, which you can leave out. Earlier requests keep the definition that they were
+/// opened with. Fails if the change would let requests bypass a protected policy or a freeze. Also fails if the action
+/// has a schema and you leave out `payloadSchema`. Needs `policies.manage`.
 #[utoipa::path(put, path = "/actions/{key}", tag = "Actions",
     params(("key" = String, Path, description = "The action's key, such as `terraform.apply`.")),
     responses((status = 200, description = "The changed action", body = ActionView)))]
@@ -82,7 +82,8 @@ async fn change(
 
 /// Archive an action
 ///
-/// New requests can't use it. Open ones go on. First remove it from the policies that name it. Needs `policies.manage`.
+/// New requests can't use an archived action, but open requests continue. First remove the action from the policies
+/// that name it. Needs `policies.manage`.
 #[utoipa::path(delete, path = "/actions/{key}", tag = "Actions",
     params(("key" = String, Path, description = "The action's key, such as `terraform.apply`.")),
     responses((status = 204, description = "Archived")))]

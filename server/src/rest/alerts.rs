@@ -1,4 +1,4 @@
-//! `/alerts`: what the caller must see.
+//! REST endpoints for the caller's alerts (`/alerts`).
 
 use axum::extract::State;
 use governance::wire::Page;
@@ -18,16 +18,16 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(list_alerts)).routes(routes!(read_alerts))
 }
 
-/// Filters of the list.
+/// Query parameters for listing alerts.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 struct Filter {
-    /// Only those that you have not read.
+    /// Return only unread alerts.
     #[serde(default)]
     #[param(required = false)]
     unread: bool,
-    /// The `next` of the previous page.
+    /// The `next` cursor from the previous page.
     after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     limit: Option<u64>,
@@ -35,7 +35,7 @@ struct Filter {
 
 /// List your alerts
 ///
-/// Newest first. Alerts are about break-glass and about a broken audit log. You can't turn them off.
+/// Sorted newest first. Alerts report break-glass activity and a broken audit log. You can't turn them off.
 #[utoipa::path(get, path = "/alerts", tag = "Notifications", params(Filter),
     responses((status = 200, description = "One page of alerts", body = Page<AlertView>)))]
 async fn list_alerts(
@@ -49,7 +49,7 @@ async fn list_alerts(
 
 /// Mark alerts as read
 ///
-/// Either some, or all up to a sequence. The answer is the number of unread alerts.
+/// Marks specific alerts as read, or all alerts up to a sequence number. Returns the number of unread alerts.
 #[utoipa::path(post, path = "/alerts/read", tag = "Notifications",
     responses((status = 200, description = "The number of unread alerts", body = Unread)))]
 async fn read_alerts(

@@ -1,4 +1,4 @@
-//! Answers that several groups of operations give.
+//! Responses and query parameters that several REST endpoints share.
 
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -14,16 +14,16 @@ use utoipa::IntoParams;
 use super::extract::Json;
 use super::problem::Problem;
 
-/// Where the operations are mounted.
+/// The path prefix of all REST endpoints.
 pub const BASE: &str = "/api/v1";
 
-/// 201 with the address of what was created; `path` is below [`BASE`].
+/// Builds a 201 response with a `Location` header. `path` is relative to [`BASE_PATH`].
 pub fn created(path: &str, body: impl Serialize) -> Response {
     (StatusCode::CREATED, [(header::LOCATION, format!("{BASE}{path}"))], Json(body)).into_response()
 }
 
-/// What came of a change that passes the gate: 200 where it took effect, otherwise 202 with the
-/// address of the request that waits for approval.
+/// Builds the response to a change that can require approval: 200 if it took effect, or 202 with the `Location` of the
+/// pending request.
 pub fn gated(gated: Gated) -> Response {
     match &gated {
         Gated::Done { .. } => Json(gated).into_response(),
@@ -34,34 +34,31 @@ pub fn gated(gated: Gated) -> Response {
     }
 }
 
-/// The parameter of a change that can make policies or requests impossible.
+/// The query parameter that confirms a change that would leave policies or requests without approvers.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Confirm {
-    /// Confirms a change after which no one could approve some policies or pending requests. Without it, the answer is
-    /// 409 with the `impact`. Then send the `confirm` of that answer. If the impact is different by then, the answer is
-    /// 409 again.
+    /// Confirms a change after which no one could approve some policies or pending requests. Without this parameter,
+    /// such a change returns 409 with an `impact` and a `confirm` value. Repeat the call with that value. If the impact
+    /// has changed by then, the call returns 409 again.
     #[param(value_type = Option<String>)]
     pub confirm: Option<Digest>,
 }
 
-/// The parameters of a list without filters.
+/// Pagination parameters for a list without filters.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Paging {
-    /// The `next` of the previous page.
+    /// The `next` cursor from the previous page.
     pub after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     pub limit: Option<u64>,
 }
 
 impl Paging {
-    /// One page of a list that was read as a whole.
-    ///
-    /// # Errors
-    /// A limit or cursor that can't be accepted.
+    /// Returns the requested page of a list that is fully loaded in memory.
     pub fn cut<T, I: FromStr + PartialEq + ToString>(
         self,
         mut items: Vec<T>,
@@ -77,10 +74,7 @@ impl Paging {
     }
 }
 
-/// Which part of a list is wanted.
-///
-/// # Errors
-/// A limit that is out of bounds.
+/// Validates the page size, and combines it with the cursor.
 pub fn seek(after: Option<String>, limit: Option<u64>) -> Result<Seek, Problem> {
     match limit {
         Some(limit) if !(1..=MOST).contains(&limit) => {
@@ -90,10 +84,7 @@ pub fn seek(after: Option<String>, limit: Option<u64>) -> Result<Seek, Problem> 
     }
 }
 
-/// A filter of which only some words are known.
-///
-/// # Errors
-/// Another word.
+/// Parses an optional enum parameter. The error for an invalid value lists the `allowed` values.
 pub fn word<T: FromStr>(field: &str, text: Option<&str>, known: &[&str]) -> Result<Option<T>, FieldErrors> {
     let unknown = |_| FieldErrors::one(field, t!(problems.one_of, values = known.join(", ")));
     text.map(|text| text.parse().map_err(unknown)).transpose()

@@ -1,4 +1,4 @@
-//! `/audit-events`.
+//! REST endpoints that list and export audit events (`/audit-events`).
 
 use axum::body::{Body, Bytes};
 use axum::extract::State;
@@ -28,8 +28,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(list)).routes(routes!(download))
 }
 
-/// A query string with the filters of the log and a few parameters more. Written once, since an unknown
-/// parameter is refused and so the filters cannot be a part of their own.
+/// Defines a query struct with the audit filters and some extra fields. A shared struct can't be flattened in, because
+/// serde doesn't support that with `deny_unknown_fields`.
 macro_rules! filtered {
     ($(#[$about:meta])* $name:ident { $($(#[$doc:meta])* $field:ident : $type:ty),+ $(,)? }) => {
         $(#[$about])*
@@ -37,30 +37,29 @@ macro_rules! filtered {
         #[into_params(parameter_in = Query)]
         #[serde(deny_unknown_fields)]
         struct $name {
-            /// A member by id, email address or name, or a service account by id or name.
+            /// Filter by actor: a member's id, email address or name, or a service account's id or name.
             actor: Option<String>,
-            /// Kinds of events, separated by commas; any of them.
+            /// Filter by event kinds, separated by commas. An event can match any of them.
             kind: Option<String>,
-            /// The project where it happened, by slug or id; its environments belong to it.
+            /// Filter by project slug or id. Includes events in the project's environments.
             project: Option<String>,
-            /// The environment where it happened: `project/name`, a name within `project`, or an id.
+            /// Filter by environment: `project/name`, a name within `project`, or an id.
             environment: Option<String>,
-            /// The cluster where it happened, by slug or id; what happened in environments belongs to the
-            /// cluster that hosted them then.
+            /// Filter by cluster slug or id. Includes events in environments that the cluster hosted at the time.
             cluster: Option<String>,
-            /// The request that it belongs to, by number or id.
+            /// Filter by request number or id.
             request: Option<String>,
-            /// The break-glass session that it belongs to, by id.
+            /// Filter by break-glass session id.
             session: Option<Uuid>,
-            /// Not before this instant.
+            /// Return only events at or after this time.
             from: Option<DateTime<Utc>>,
-            /// Before this instant.
+            /// Return only events before this time.
             until: Option<DateTime<Utc>>,
-            /// Only those that must stand out.
+            /// Return only events that the audit log highlights as important.
             #[serde(default)]
             #[param(required = false)]
             prominent: bool,
-            /// A part of what the event is about or of its detail, in upper or lower case.
+            /// Search the subject and detail of events for this text, ignoring case.
             q: Option<String>,
             $($(#[$doc])* $field: $type),+
         }
@@ -86,9 +85,9 @@ macro_rules! filtered {
 }
 
 filtered! {
-    /// Filters of the list.
+    /// Query parameters for listing audit events.
     Listed {
-        /// The `next` of the previous page.
+        /// The `next` cursor from the previous page.
         after: Option<String>,
         /// Items per page: 1 to 200. Defaults to 50.
         limit: Option<u64>,
@@ -96,12 +95,12 @@ filtered! {
 }
 
 filtered! {
-    /// Filters of an export; absent ones do not restrict.
+    /// Query parameters for exporting audit events. All filters are optional.
     Exported {
-        /// What it is written as: `csv`, which it is when absent, or `jsonl`.
+        /// The file format: `csv` or `jsonl`. Defaults to `csv`.
         #[param(pattern = "^(csv|jsonl)$")]
         format: Option<String>,
-        /// Begin a `csv` with a byte order mark. Excel needs it to read UTF-8.
+        /// Start a `csv` file with a byte order mark, which Excel needs to read UTF-8.
         #[serde(default)]
         #[param(required = false)]
         bom: bool,
@@ -110,9 +109,9 @@ filtered! {
 
 /// List audit events
 ///
-/// Newest first, but with `from` or `until` the latest first. With `q`, a page searches a limited number of events. It
-/// can have fewer items than `limit`, or none, and still have a `next`. Unknown names in a filter find nothing. Find
-/// deleted things by their id. Needs `audit.read`.
+/// Sorted by sequence number, newest first. With `from` or `until`, sorted by event time, latest first. With `q`, each
+/// page searches a limited number of events, so it can have fewer items than `limit`, or none, and still have a `next`.
+/// An unknown name in a filter matches nothing. Use ids to filter by deleted resources. Needs `audit.read`.
 #[utoipa::path(get, path = "/audit-events", tag = "Audit", params(Listed),
     responses((status = 200, description = "One page of events", body = Page<EventView>)))]
 async fn list(
@@ -127,15 +126,15 @@ async fn list(
 
 /// Export audit events
 ///
-/// All matching events, oldest first, as a file that is sent while it's read. It ends with the newest event at the time
-/// of the call. The export itself is logged, too.
+/// Streams all matching events as a file, oldest first. The file ends with the newest event at the time of the call.
+/// The export itself is also logged.
 ///
 /// `csv` is a table (RFC 4180, UTF-8, with a header). Cells that a spreadsheet would read as a formula start with an
 /// apostrophe.
 ///
-/// `jsonl` is for `countersign audit verify`, or for your own verifier. It has each event with its place in the hash
-/// chain, hashes of the events that are filtered out, and signed checkpoints. If the signing key is lost, or the log
-/// was never intact, the answer is 409 with the reason. Needs `audit.read`.
+/// `jsonl` is for `countersign audit verify`, or for your own verifier. It contains each event with its position in the
+/// hash chain, hashes of the events that are filtered out, and signed checkpoints. Returns 409 with the reason if the
+/// signing key is lost, or if the log was never intact. Needs `audit.read`.
 #[utoipa::path(get, path = "/audit-events/export", tag = "Audit", params(Exported),
     responses((status = 200, description = "The file", content_type = "text/csv", body = String)))]
 async fn download(
@@ -157,11 +156,11 @@ async fn download(
     Ok((headers, body(mark, export)).into_response())
 }
 
-/// `start`, then the bytes of an export as they are read. An error cuts the answer off, so that nobody takes a part of the
-/// file for the whole.
+/// Streams `prefix` and then the export. An error aborts the response, so that no one mistakes a partial file for a
+/// complete one.
 fn body(start: Option<Bytes>, export: Export) -> Body {
     let events = stream::try_unfold(export, async |mut export: Export| {
-        let bytes = export.next().await.inspect_err(|error| tracing::error!(%error, "an export was cut off"))?;
+        let bytes = export.next().await.inspect_err(|error| tracing::error!(%error, "failed to stream an audit export"))?;
         Ok::<_, service::Error>(bytes.map(|bytes| (Bytes::from(bytes), export)))
     });
     Body::from_stream(stream::iter(start.map(Ok)).chain(events))

@@ -1,4 +1,5 @@
-//! `/audit-events/key`, `/audit-events/key.pem` and `/audit-events/verification`: whether the audit log is what was recorded.
+//! REST endpoints for the audit log's public key and integrity checks (`/audit-events/key`,
+//! `/audit-events/verification`).
 
 use axum::extract::State;
 use axum::http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
@@ -18,8 +19,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Show the audit log's public key
 ///
-/// It verifies the signatures in exports. Save it when you set up the server. If the key is lost, the answer is 409
-/// with the reason. Needs `audit.read`.
+/// The key verifies the signatures in exports. Save it when you set up the server. Returns 409 with the reason if the
+/// key is lost. Needs `audit.read`.
 #[utoipa::path(get, path = "/audit-events/key", tag = "Audit",
     responses((status = 200, description = "The key", body = AuditKeyView)))]
 async fn key(
@@ -31,8 +32,8 @@ async fn key(
 
 /// Download the audit log's public key
 ///
-/// A PEM file for `countersign audit verify --public-key` and `openssl`. If the key is lost, the answer is 409 with the
-/// reason. Needs `audit.read`.
+/// Returns a PEM file for `countersign audit verify --public-key` and `openssl`. Returns 409 with the reason if the key
+/// is lost. Needs `audit.read`.
 #[utoipa::path(get, path = "/audit-events/key.pem", tag = "Audit",
     responses((status = 200, description = "The file", content_type = "application/x-pem-file", body = String)))]
 async fn pem(State(system): State<System>, Authenticated(caller): Authenticated) -> Result<impl IntoResponse, Problem> {
@@ -47,9 +48,9 @@ async fn pem(State(system): State<System>, Authenticated(caller): Authenticated)
 
 /// Show whether the audit log is intact
 ///
-/// As far as the server has verified it, which it does every minute. Keep the answer or its `checkpoint` elsewhere, and
-/// pass it to `countersign audit verify --witness` later. If the signing key is lost, `unsigned` says why. Needs
-/// `audit.read`.
+/// Returns the latest result of the verification that the server runs every minute. Store the response or its
+/// `checkpoint` elsewhere, and pass it to `countersign audit verify --witness` later. If the signing key is lost,
+/// `unsigned` gives the reason. Needs `audit.read`.
 #[utoipa::path(get, path = "/audit-events/verification", tag = "Audit",
     responses((status = 200, description = "The result so far", body = VerificationView)))]
 async fn show(
@@ -61,9 +62,9 @@ async fn show(
 
 /// Verify the audit log now
 ///
-/// Up to 100,000 events are verified at once. Of a longer log, this verifies all new events (up to `verified`) and the
-/// next part of the full check (up to `swept`). Call it again to continue. When `swept` is 0, the full check is
-/// complete, at `sweptAt`. Needs `audit.read`.
+/// Verifies a log of up to 100,000 events in one call. For a longer log, verifies all new events (up to `verified`) and
+/// the next part of the full check (up to `swept`). Call it again to continue. When `swept` is 0, the full check is
+/// complete, and `sweptAt` is the time when it finished. Needs `audit.read`.
 #[utoipa::path(post, path = "/audit-events/verification", tag = "Audit",
     responses((status = 200, description = "The new result", body = VerificationView)))]
 async fn verify(

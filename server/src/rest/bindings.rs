@@ -1,4 +1,5 @@
-//! `/policy-bindings`. A change that touches an environment passes its gate and may wait for approval (202).
+//! REST endpoints for policy bindings (`/policy-bindings`). A change that affects an environment can require approval,
+//! and then returns 202.
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
@@ -25,60 +26,60 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(list, bind)).routes(routes!(show, set_mode, unbind))
 }
 
-/// Filters of the list.
+/// Query parameters for listing bindings.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 struct Filter {
-    /// Only of this policy, by id.
+    /// Filter by policy id.
     policy: Option<Uuid>,
-    /// Only at this project, environment or cluster, by id.
+    /// Filter by the id of a project, environment or cluster.
     resource: Option<Uuid>,
-    /// The `next` of the previous page.
+    /// The `next` cursor from the previous page.
     after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     limit: Option<u64>,
 }
 
-/// A new binding: exactly one resource, at the level of the policy's scope.
+/// A new binding. Name exactly one resource, which must match the policy's scope.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 struct Binding {
-    /// The policy, by id.
+    /// The policy's id.
     policy: String,
-    /// `true` to bind it to the whole organization.
+    /// Set to `true` to bind the policy to the whole organization.
     #[serde(skip_serializing_if = "Option::is_none")]
     organization: Option<bool>,
-    /// By slug or id.
+    /// The project's slug or id.
     #[serde(skip_serializing_if = "Option::is_none")]
     project: Option<String>,
-    /// By `project/name` or id.
+    /// The environment's `project/name` or id.
     #[serde(skip_serializing_if = "Option::is_none")]
     environment: Option<String>,
-    /// By slug or id.
+    /// The cluster's slug or id.
     #[serde(skip_serializing_if = "Option::is_none")]
     cluster: Option<String>,
-    /// `observe` records what would have needed approval, and blocks nothing.
+    /// The binding's mode. `observe` records the requests that would have required approval, and blocks nothing.
     #[serde(default)]
     mode: Mode,
-    /// The reason. Policies can require one.
+    /// The reason for the change. Policies can require one.
     #[serde(default, deserialize_with = "governance::machine_text::reason")]
     reason: String,
-    /// To make a change that would lock people out, the `confirm` of the answer that said so (409).
+    /// Confirms a change that would lock people out. Use the `confirm` value from the 409 response.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     confirm: Option<Digest>,
 }
 
-/// Another mode for a binding.
+/// A change to a binding's mode.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 struct ModeChange {
     mode: Mode,
-    /// The reason. Policies can require one.
+    /// The reason for the change. Policies can require one.
     #[serde(default, deserialize_with = "governance::machine_text::reason")]
     reason: String,
-    /// To make a change that would lock people out, the `confirm` of the answer that said so (409).
+    /// Confirms a change that would lock people out. Use the `confirm` value from the 409 response.
     #[serde(default)]
     #[schema(value_type = Option<String>)]
     confirm: Option<Digest>,
@@ -86,7 +87,7 @@ struct ModeChange {
 
 /// List bindings
 ///
-/// Oldest first.
+/// Sorted oldest first.
 #[utoipa::path(get, path = "/policy-bindings", tag = "Policy bindings", params(Filter),
     responses((status = 200, description = "One page of bindings", body = Page<BindingView>)))]
 async fn list(
@@ -101,8 +102,8 @@ async fn list(
 
 /// Bind a policy
 ///
-/// Needs `policies.manage` and `requests.open`. Policies can require approval for this change. Then it takes effect
-/// once it's approved.
+/// Needs `policies.manage` and `requests.open`. If a policy requires approval for this change, it takes effect once
+/// it's approved.
 #[utoipa::path(post, path = "/policy-bindings", tag = "Policy bindings", params(IdempotencyHeader), responses(
     (status = 201, description = "The binding", body = BindingView),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -136,8 +137,8 @@ async fn show(
 
 /// Change the mode of a binding
 ///
-/// Needs `policies.manage` and `requests.open`. Policies can require approval for this change. Then it takes effect
-/// once it's approved.
+/// Needs `policies.manage` and `requests.open`. If a policy requires approval for this change, it takes effect once
+/// it's approved.
 #[utoipa::path(patch, path = "/policy-bindings/{id}", tag = "Policy bindings", responses(
     (status = 200, description = "The changed binding", body = BindingView),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -156,8 +157,8 @@ async fn set_mode(
 
 /// Unbind a policy
 ///
-/// Needs `policies.manage` and `requests.open`. Policies can require approval for this change. Then it takes effect
-/// once it's approved.
+/// Needs `policies.manage` and `requests.open`. If a policy requires approval for this change, it takes effect once
+/// it's approved.
 #[utoipa::path(delete, path = "/policy-bindings/{id}", tag = "Policy bindings", params(ReasonQuery), responses(
     (status = 200, description = "Unbound", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

@@ -1,4 +1,4 @@
-//! `/break-glass-sessions`, their follow-ups, and the limits.
+//! REST endpoints for break-glass sessions (`/break-glass-sessions`), their follow-ups, and the organization's limits.
 
 use axum::body::{Body, Bytes};
 use axum::extract::State;
@@ -35,8 +35,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(limits, set_limits))
 }
 
-/// A query string with the filters of the list and a few parameters more. Written once, since an unknown parameter is
-/// refused and so the filters cannot be a part of their own.
+/// Defines a query struct with the session filters and some extra fields. A shared struct can't be flattened in,
+/// because serde doesn't support that with `deny_unknown_fields`.
 macro_rules! filtered {
     ($(#[$about:meta])* $name:ident { $($(#[$doc:meta])* $field:ident : $type:ty),+ $(,)? }) => {
         $(#[$about])*
@@ -44,24 +44,25 @@ macro_rules! filtered {
         #[into_params(parameter_in = Query)]
         #[serde(deny_unknown_fields)]
         struct $name {
-            /// `active`, `over`, `owing` (over and not reviewed, the oldest first), `overdue` (of these, those whose review
-            /// was due), `reviewed`, or what the review found: `justified` or `unjustified`. All when absent.
+            /// Filter by status: `active`, `over` (ended), `owing` (ended and not reviewed, sorted oldest first),
+            /// `overdue` (not reviewed by the due date), `reviewed`, or the review's result, `justified` or
+            /// `unjustified`. Defaults to all sessions.
             #[param(pattern = "^(active|over|owing|overdue|reviewed|justified|unjustified)$")]
             status: Option<String>,
-            /// Whose session it was: a member by id, email address or name, or `me`.
+            /// Filter by the session's holder: a member's id, email address or name, or `me`.
             holder: Option<String>,
-            /// A project, by slug or id: sessions that covered anything in it.
+            /// Filter by project slug or id. Matches sessions that covered anything in the project.
             project: Option<String>,
-            /// An environment that the session covered: `project/name`, a name within `project`, or an id.
+            /// Filter by an environment that the session covered: `project/name`, a name within `project`, or an id.
             environment: Option<String>,
-            /// A cluster, by slug or id: sessions that covered it or an environment that it hosts.
+            /// Filter by cluster slug or id. Matches sessions that covered the cluster or an environment that it hosts.
             cluster: Option<String>,
-            /// Started at this instant or later.
+            /// Return only sessions that started at or after this time.
             from: Option<DateTime<Utc>>,
-            /// Started before this instant.
+            /// Return only sessions that started before this time.
             until: Option<DateTime<Utc>>,
-            /// A part of the reason, the holder's name, the places, or the policies and freezes that were skipped, in upper
-            /// or lower case.
+            /// Search the reason, the holder's name, the targets, and the skipped policies and freezes for this text,
+            /// ignoring case.
             q: Option<String>,
             $($(#[$doc])* $field: $type),+
         }
@@ -85,9 +86,9 @@ macro_rules! filtered {
 }
 
 filtered! {
-    /// Filters of the list.
+    /// Query parameters for listing sessions.
     Listed {
-        /// The `next` of the previous page.
+        /// The `next` cursor from the previous page.
         after: Option<String>,
         /// Items per page: 1 to 200. Defaults to 50.
         limit: Option<u64>,
@@ -95,7 +96,7 @@ filtered! {
 }
 
 filtered! {
-    /// Filters of an export; absent ones do not restrict.
+    /// Query parameters for exporting sessions. All filters are optional.
     Exported {
         /// Start with a byte order mark, which Excel needs to read UTF-8.
         #[serde(default)]
@@ -106,8 +107,9 @@ filtered! {
 
 /// List break-glass sessions
 ///
-/// Newest first. Every member can see them. With `q` or a place, a page searches up to 2,000 sessions. It can have
-/// fewer items than `limit`, or none, and still have a `next`. Unknown names in a filter find nothing.
+/// Sorted newest first. Every member can see all sessions. With `q`, `project`, `environment` or `cluster`, each page
+/// searches up to 2,000 sessions, so it can have fewer items than `limit`, or none, and still have a `next`. An unknown
+/// name in a filter matches nothing.
 #[utoipa::path(get, path = "/break-glass-sessions", tag = "Break-glass", params(Listed),
     responses((status = 200, description = "One page of sessions", body = Page<SessionView>)))]
 async fn list(
@@ -122,8 +124,8 @@ async fn list(
 
 /// Export break-glass sessions
 ///
-/// All matching sessions as a table (RFC 4180, UTF-8, with a header), in the order of the list. Cells that a
-/// spreadsheet would read as a formula start with an apostrophe. Every member can see them.
+/// Returns all matching sessions as a CSV file (RFC 4180, UTF-8, with a header), in the same order as the list. Cells
+/// that a spreadsheet would read as a formula start with an apostrophe. Every member can export sessions.
 #[utoipa::path(get, path = "/break-glass-sessions/export", tag = "Break-glass", params(Exported),
     responses((status = 200, description = "The file", content_type = "text/csv", body = String)))]
 async fn download(
@@ -141,11 +143,11 @@ async fn download(
     Ok((headers, body(mark, export)).into_response())
 }
 
-/// `start`, then the bytes of an export as they are read. An error cuts the answer off, so that nobody takes a part of the
-/// file for the whole.
+/// Streams `prefix` and then the export. An error aborts the response, so that no one mistakes a partial file for a
+/// complete one.
 fn body(start: Option<Bytes>, export: Export) -> Body {
     let rows = stream::try_unfold(export, async |mut export: Export| {
-        let bytes = export.next().await.inspect_err(|error| tracing::error!(%error, "an export was cut off"))?;
+        let bytes = export.next().await.inspect_err(|error| tracing::error!(%error, "failed to stream a break-glass export"))?;
         Ok::<_, service::Error>(bytes.map(|bytes| (Bytes::from(bytes), export)))
     });
     Body::from_stream(stream::iter(start.map(Ok)).chain(rows))
@@ -153,9 +155,9 @@ fn body(start: Option<Bytes>, export: Export) -> Body {
 
 /// Start a break-glass session
 ///
-/// Until it ends, the session skips approvals and freezes for the actions and places that you choose. Only people can
-/// start a session, but it can cover requests of your API tokens. If a policy requires approval for
-/// `break_glass.initiate`, the answer is 202 with the request, and the session starts when that is approved. Needs
+/// Until it ends, the session skips approvals and freezes for the actions and targets that you choose. API tokens can't
+/// start a session, but a session can cover the requests of your API tokens. If a policy requires approval for
+/// `break_glass.initiate`, returns 202 with the request, and the session starts once the request is approved. Needs
 /// `break_glass.initiate`.
 #[utoipa::path(post, path = "/break-glass-sessions", tag = "Break-glass", params(IdempotencyHeader), responses(
     (status = 201, description = "The session is active", body = Started),
@@ -190,8 +192,8 @@ async fn show(
 
 /// End a break-glass session
 ///
-/// Only people can do this. To end someone else's session, it needs `break_glass.revoke`. Requests that the session
-/// approved and no one has claimed lose their approval. The body is optional.
+/// API tokens can't end sessions. Ending someone else's session needs `break_glass.revoke`. Unclaimed requests that the
+/// session approved lose their approval. The body is optional.
 #[utoipa::path(post, path = "/break-glass-sessions/{id}/revocation", tag = "Break-glass", request_body = RevokeBody,
     responses((status = 200, description = "The ended session", body = SessionView)))]
 async fn revoke(
@@ -205,7 +207,8 @@ async fn revoke(
 
 /// Review a break-glass session
 ///
-/// Only people can do this, after the session has ended. The holder can't review it. Needs `break_glass.review`.
+/// You can review a session after it has ended. The session's holder and API tokens can't review it. Needs
+/// `break_glass.review`.
 #[utoipa::path(post, path = "/break-glass-sessions/{id}/review", tag = "Break-glass",
     responses((status = 201, description = "The session with its review", body = SessionView)))]
 async fn review(
@@ -220,7 +223,7 @@ async fn review(
 
 /// Mark a follow-up as done
 ///
-/// Only people can do this. For someone else's follow-up, it needs `break_glass.review`.
+/// API tokens can't complete follow-ups. Completing someone else's follow-up needs `break_glass.review`.
 #[utoipa::path(post, path = "/break-glass-follow-ups/{id}/completion", tag = "Break-glass",
     responses((status = 200, description = "The session with its review", body = SessionView)))]
 async fn finish(
@@ -231,7 +234,7 @@ async fn finish(
     Ok(Json(break_glass::finish_follow_up(&system, &caller, id).await?))
 }
 
-/// Show the limits of break-glass
+/// Show the break-glass limits
 #[utoipa::path(get, path = "/break-glass-limits", tag = "Break-glass",
     responses((status = 200, description = "The limits", body = LimitsBody)))]
 async fn limits(
@@ -241,7 +244,7 @@ async fn limits(
     Ok(Json(break_glass::limits(&system, &caller).await?))
 }
 
-/// Set the limits of break-glass
+/// Set the break-glass limits
 ///
 /// Needs `organization.manage`.
 #[utoipa::path(put, path = "/break-glass-limits", tag = "Break-glass",

@@ -1,4 +1,4 @@
-//! `/clusters`.
+//! REST endpoints for clusters (`/clusters`).
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -62,8 +62,8 @@ async fn show(
 
 /// Change a cluster
 ///
-/// Needs `resources.manage`. If policies are bound to the cluster, changing the environment that it counts as or its labels
-/// also needs `policies.manage`.
+/// Needs `resources.manage`. If policies are bound to the cluster, changing its `environment` or `labels` also needs
+/// `policies.manage`.
 #[utoipa::path(put, path = "/clusters/{id}", tag = "Clusters",
     responses((status = 200, description = "The changed cluster", body = ClusterView)))]
 async fn update(

@@ -1,4 +1,4 @@
-//! `/delegations`.
+//! REST endpoints for delegating approvals to another member (`/delegations`).
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -21,8 +21,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// List delegations
 ///
-/// Active and planned ones, sorted by first day: yours, and those in which you approve for someone else. With
-/// `members.manage`, all.
+/// Lists the active and upcoming delegations that you gave or received, sorted by start date. With `members.manage`,
+/// lists everyone's delegations.
 #[utoipa::path(get, path = "/delegations", tag = "Delegations", params(Paging),
     responses((status = 200, description = "One page of delegations", body = Page<DelegationView>)))]
 async fn list(
@@ -35,8 +35,8 @@ async fn list(
 
 /// Let someone approve for you
 ///
-/// While you're away, your delegate can approve and reject what you could, where the policy accepts delegates. API tokens
-/// can't do this.
+/// While you're away, your delegate can approve and reject requests on your behalf, if the policy allows delegates. API
+/// tokens can't create delegations.
 #[utoipa::path(post, path = "/delegations", tag = "Delegations", params(IdempotencyHeader),
     responses((status = 201, description = "The delegation", body = DelegationView)))]
 async fn create(
@@ -52,7 +52,8 @@ async fn create(
 
 /// End a delegation
 ///
-/// At once. Approvals that the delegate gave still count. Both people can do this. Anyone else needs `members.manage`.
+/// Takes effect immediately. Approvals that the delegate already gave still count. The delegating member and the
+/// delegate can both end the delegation. Anyone else needs `members.manage`.
 #[utoipa::path(delete, path = "/delegations/{id}", tag = "Delegations",
     responses((status = 204, description = "Ended")))]
 async fn end(

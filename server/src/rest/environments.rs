@@ -1,4 +1,4 @@
-//! `/environments`.
+//! REST endpoints for environments and freezes (`/environments`).
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -83,7 +83,8 @@ async fn update(
 
 /// Delete an environment
 ///
-/// Unfreeze it first. Needs `resources.manage`, and `policies.manage` if policies apply to the environment.
+/// Unfreeze the environment first. Needs `resources.manage`, and `policies.manage` if policies apply to the
+/// environment.
 #[utoipa::path(delete, path = "/environments/{id}", tag = "Environments",
     responses((status = 204, description = "Deleted")))]
 async fn delete(
@@ -97,8 +98,8 @@ async fn delete(
 
 /// Freeze an environment
 ///
-/// Blocks deployments until you unfreeze it. Policies can require approval for this. The body is optional. Needs
-/// `resources.manage` and `requests.open`.
+/// Blocks deployments until you unfreeze the environment. Policies can require approval for a freeze. The body is
+/// optional. Needs `resources.manage` and `requests.open`.
 #[utoipa::path(post, path = "/environments/{id}/freeze", tag = "Environments", request_body = ReasonBody, responses(
     (status = 200, description = "Frozen", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -113,7 +114,7 @@ async fn freeze(
 
 /// Unfreeze an environment
 ///
-/// Policies can require approval for this. Needs `resources.manage` and `requests.open`.
+/// Policies can require approval for ending a freeze. Needs `resources.manage` and `requests.open`.
 #[utoipa::path(delete, path = "/environments/{id}/freeze", tag = "Environments", params(ReasonQuery), responses(
     (status = 200, description = "Unfrozen", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

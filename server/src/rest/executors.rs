@@ -1,4 +1,5 @@
-//! `/executors`: which webhooks carry approved requests out; and `/execution-callbacks`: what they report.
+//! REST endpoints for executors, the webhooks that run approved requests (`/executors`), and for their status reports
+//! (`/execution-callbacks`).
 
 use axum::Extension;
 use axum::extract::State;
@@ -21,7 +22,6 @@ use super::extract::{
 use super::problem::{Details, Problem};
 use crate::state::AppState;
 
-/// How many executions the list of an executor shows.
 const SHOWN: u64 = 200;
 
 pub(super) fn routes() -> OpenApiRouter<AppState> {
@@ -35,7 +35,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// List executors
 ///
-/// Oldest first. Needs `resources.manage`.
+/// Sorted oldest first. Needs `resources.manage`.
 #[utoipa::path(get, path = "/executors", tag = "Executors", params(Paging),
     responses((status = 200, description = "One page of executors", body = Page<ExecutorView>)))]
 async fn list(
@@ -48,13 +48,13 @@ async fn list(
 
 /// Create an executor
 ///
-/// A project or cluster can have one executor. From now on, it gets every request that is approved there, signed as in
-/// Standard Webhooks, until it acknowledges. Callers can't claim these requests. The answer has the secret, which is
-/// shown only once. Private addresses are refused, unless the server's configuration allows them. Needs
-/// `resources.manage`.
+/// A project or cluster can have one executor. From now on, Countersign sends it every approved request for that
+/// project or cluster, and retries until the executor acknowledges it. Deliveries are signed according to Standard
+/// Webhooks. Callers can't claim these requests. The response contains the secret, which is shown only once. URLs in
+/// private networks are rejected, unless the server's configuration allows them. Needs `resources.manage`.
 ///
-/// If you repeat the call with the same `Idempotency-Key`, no second executor is created. The answer is 409 with the id
-/// of the first, because its secret can't be shown again.
+/// Repeating the call with the same `Idempotency-Key` doesn't create a second executor. It returns 409 with the id of
+/// the first executor, because the secret can't be shown again.
 #[utoipa::path(post, path = "/executors", tag = "Executors", params(IdempotencyHeader), responses(
     (status = 201, description = "The executor and its secret", body = ExecutorCreated),
     (status = 409, description = "An earlier call with this Idempotency-Key created an executor. Its id is in `detail`",
@@ -85,8 +85,8 @@ async fn show(
 
 /// Change an executor
 ///
-/// Requests that it acknowledged stay with it. Others are sent to the new address, or fail if you disable the executor.
-/// Needs `resources.manage`.
+/// Requests that the executor has already acknowledged aren't affected. Other requests are sent to the new URL, or fail
+/// if you disable the executor. Needs `resources.manage`.
 #[utoipa::path(put, path = "/executors/{id}", tag = "Executors",
     responses((status = 200, description = "The changed executor", body = ExecutorView)))]
 async fn change(
@@ -100,8 +100,8 @@ async fn change(
 
 /// Remove an executor
 ///
-/// Requests that weren't sent yet can be claimed by callers again. Sent requests that it hasn't acknowledged fail. It
-/// can still report on all others. Needs `resources.manage`.
+/// Callers can claim unsent requests again. Requests that were sent but not acknowledged fail. The executor can still
+/// report on requests that it acknowledged. Needs `resources.manage`.
 #[utoipa::path(delete, path = "/executors/{id}", tag = "Executors",
     responses((status = 204, description = "Removed")))]
 async fn delete(
@@ -115,8 +115,8 @@ async fn delete(
 
 /// Rotate an executor's secret
 ///
-/// For a while, requests are signed with both the new and the previous secret. The body is optional. Needs
-/// `resources.manage`.
+/// During a transition period, requests are signed with both the new and the previous secret. The body is optional.
+/// Needs `resources.manage`.
 #[utoipa::path(post, path = "/executors/{id}/secret", tag = "Executors", request_body = RotateBody,
     responses((status = 200, description = "The new secret, shown only now", body = SecretRotated)))]
 async fn rotate(
@@ -130,7 +130,7 @@ async fn rotate(
 
 /// List an executor's executions
 ///
-/// The newest 200, newest first. Needs `resources.manage`.
+/// Lists the 200 most recent executions, newest first. Needs `resources.manage`.
 #[utoipa::path(get, path = "/executors/{id}/executions", tag = "Executors", params(Paging),
     responses((status = 200, description = "One page of executions", body = Page<ExecutionRow>)))]
 async fn list_executions(
@@ -144,9 +144,10 @@ async fn list_executions(
 
 /// Report on an execution
 ///
-/// For executors. They get the address as `callback.url`, and need nothing else. You can repeat `running` with a new
-/// detail each time. The first report acknowledges the request, so that it isn't sent again. A final report counts
-/// once. After it, and after the time limit, the answer is 410. A long `detail` is shortened, never refused.
+/// Executors receive this endpoint's URL as `callback.url`, and need no other credentials. You can report `running`
+/// repeatedly, with a new detail each time. The first report acknowledges the request, so that it isn't sent again.
+/// Only one final report is accepted. Returns 410 after a final report or after the time limit. A long `detail` is
+/// truncated, never rejected.
 #[utoipa::path(post, path = "/execution-callbacks/{secret}", tag = "Executors", security(()), request_body = CallbackBody,
     params(("secret" = String, Path, description = "The last part of `callback.url`")), responses(
     (status = 200, description = "Accepted", body = CallbackTaken),

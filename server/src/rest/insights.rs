@@ -1,4 +1,4 @@
-//! `/insights`: figures, the same as a table, and the requests behind them.
+//! REST endpoints for approval statistics (`/insights`), their CSV export, and the requests behind each statistic.
 
 use axum::body::Bytes;
 use axum::extract::State;
@@ -26,7 +26,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(show)).routes(routes!(download)).routes(routes!(list))
 }
 
-/// Which days count.
+/// Query parameters that select the reporting period.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
@@ -40,7 +40,7 @@ struct Wanted {
     until: Option<NaiveDate>,
 }
 
-/// Which days count, and how the table begins.
+/// Query parameters for the CSV export: the reporting period and the byte order mark.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
@@ -58,8 +58,8 @@ struct Exported {
     bom: bool,
 }
 
-/// Filters of the list. At most one of `policy`, `team`, `project`, `quickApprover`, `expired`, and `requester` with
-/// `approver`.
+/// Query parameters for listing the requests behind a statistic. Use at most one of `policy`, `team`, `project`,
+/// `quickApprover`, `expired`, or `requester` together with `approver`.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -72,25 +72,25 @@ struct Filter {
     #[param(value_type = Option<String>, format = Date)]
     #[serde(default, deserialize_with = "governance::time::deserialize_optional_day")]
     until: Option<NaiveDate>,
-    /// Requests that needed approval by this policy, by id.
+    /// Return only requests that required approval under the policy with this id.
     policy: Option<Uuid>,
-    /// Requests that members of this team reviewed, by id.
+    /// Return only requests that were reviewed by members of the team with this id.
     team: Option<Uuid>,
-    /// Requests of this project, by id.
+    /// Return only requests in the project with this id.
     project: Option<Uuid>,
-    /// Requests that this member approved within 10 seconds of their creation, by id.
+    /// Return only requests that the member with this id approved within 10 seconds of their creation.
     quick_approver: Option<Uuid>,
-    /// Approved requests of this member, by id. Needs `approver`.
+    /// Return only approved requests that the member with this id opened. Requires `approver`.
     requester: Option<Uuid>,
-    /// Approved requests that this member approved, by id. Needs `requester`.
+    /// Return only approved requests that the member with this id approved. Requires `requester`.
     approver: Option<Uuid>,
-    /// List requests that expired before anyone decided, in place of decided ones.
+    /// List requests that expired without a decision, instead of decided requests.
     #[serde(default)]
     #[param(required = false)]
     expired: bool,
-    /// Only requests that waited at least this many seconds for their decision.
+    /// Return only requests that waited at least this many seconds for a decision.
     at_least: Option<u64>,
-    /// The `next` of the previous page.
+    /// The `next` cursor from the previous page.
     after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     limit: Option<u64>,
@@ -102,9 +102,9 @@ fn period(text: Option<&str>) -> Result<Period, Problem> {
 
 /// Show insights
 ///
-/// How long requests waited for people (median and 90th percentile, off by 3 % at most), pending requests, patterns to
-/// look at, and break-glass. Days are in the organization's time zone. New decisions count within seconds. Needs
-/// `audit.read`.
+/// Returns wait times for reviews (median and 90th percentile, accurate to 3%), pending requests, patterns that deserve
+/// attention, and break-glass usage. Days are in the organization's time zone. New decisions are included within
+/// seconds. Needs `audit.read`.
 #[utoipa::path(get, path = "/insights", tag = "Insights", params(Wanted),
     responses((status = 200, description = "The insights", body = InsightsView)))]
 async fn show(
@@ -118,8 +118,8 @@ async fn show(
 
 /// Export insights
 ///
-/// Waiting times by day or week, policy, team and project, as a table (RFC 4180, UTF-8, with a header). Cells that a
-/// spreadsheet would read as a formula start with an apostrophe. Needs `audit.read`.
+/// Returns wait times by day or week, policy, team and project, as a CSV file (RFC 4180, UTF-8, with a header). Cells
+/// that a spreadsheet would read as a formula start with an apostrophe. Needs `audit.read`.
 #[utoipa::path(get, path = "/insights/export", tag = "Insights", params(Exported),
     responses((status = 200, description = "The file", content_type = "text/csv", body = String)))]
 async fn download(
@@ -141,7 +141,7 @@ async fn download(
 
 /// List decided requests
 ///
-/// The requests behind a figure, latest decision first. Only the first decision of each request counts. Needs
+/// Lists the requests behind a statistic, latest decision first. Only the first decision on each request counts. Needs
 /// `audit.read`.
 #[utoipa::path(get, path = "/insights/requests", tag = "Insights", params(Filter),
     responses((status = 200, description = "One page of requests", body = Page<DecidedView>)))]

@@ -1,4 +1,4 @@
-//! `/invitations`: asking somebody in, and joining.
+//! REST endpoints for sending and accepting invitations (`/invitations`).
 
 use app::session::Visit;
 use axum::extract::State;
@@ -25,7 +25,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// List invitations
 ///
-/// Pending ones, newest first. Needs `members.manage`.
+/// Lists pending invitations, newest first. Needs `members.manage`.
 #[utoipa::path(get, path = "/invitations", tag = "Invitations", params(Paging),
     responses((status = 200, description = "One page of invitations", body = Page<InvitationView>)))]
 async fn list(
@@ -38,8 +38,9 @@ async fn list(
 
 /// Invite someone
 ///
-/// The answer has a link that works once, within 7 days, and is shown only once. If the server sends email, the invited person
-/// gets a link of their own. Needs `members.manage`, and every permission that the org roles give.
+/// The response contains a single-use link that expires after 7 days and is shown only once. If the server sends email,
+/// the invited person gets a separate link. Needs `members.manage`, and every permission that the invitation's org
+/// roles grant.
 #[utoipa::path(post, path = "/invitations", tag = "Invitations", params(IdempotencyHeader),
     responses((status = 201, description = "The invitation and its link", body = Invited)))]
 async fn create(
@@ -77,8 +78,8 @@ async fn show(State(system): State<System>, Id(secret): Id<String>) -> Result<Js
 
 /// Accept an invitation
 ///
-/// Joins the organization and logs in with a cookie. If you already have a login, send its password. If it also has a second
-/// factor, you have joined when the answer is 403: log in with a `code`.
+/// Joins the organization and logs you in with a cookie. If you already have a login, send its password. If that login
+/// has a second factor, you still join, but the call returns 403. Then log in with a `code`.
 #[utoipa::path(post, path = "/invitations/{secret}/acceptance", tag = "Invitations", security(()),
     params(("secret" = String, Path, description = "The last part of the invitation's link")),
     responses((status = 201, description = "Your user", body = Session)))]

@@ -1,5 +1,5 @@
-//! `/members`. Members join by invitation and are deactivated, never deleted: the audit log refers to them. What is personal
-//! about them can be erased.
+//! REST endpoints for members (`/members`). Members join by invitation. They're deactivated instead of deleted, because
+//! the audit log refers to them, but their personal data can be erased.
 
 use axum::extract::State;
 use governance::ids::MemberId;
@@ -31,14 +31,14 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(separate))
 }
 
-/// Filters of the list.
+/// Query parameters for listing members.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 struct Filter {
-    /// Part of the name or email address.
+    /// Search names and email addresses for this text.
     q: Option<String>,
-    /// The `next` of the previous page.
+    /// The `next` cursor from the previous page.
     after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     limit: Option<u64>,
@@ -71,9 +71,9 @@ async fn show(
 
 /// Change a member
 ///
-/// Fields that you leave out stay as they are. Needs `members.manage`, and every permission that you give or take with
-/// an org role. Only owners can add or remove owners, and one active owner must remain. Deactivating a member also deactivates
-/// their duplicates.
+/// Fields that you leave out don't change. Needs `members.manage`, and every permission of the org roles that you add
+/// or remove. Only owners can add or remove owners, and one active owner must remain. Deactivating a member also
+/// deactivates their duplicates.
 #[utoipa::path(patch, path = "/members/{id}", tag = "Members", params(Confirm),
     responses((status = 200, description = "The changed member", body = MemberView)))]
 async fn update(
@@ -86,11 +86,11 @@ async fn update(
     Ok(Json(members::update(&system, &caller, id, body, confirm).await?))
 }
 
-/// Create a link for a new password
+/// Create a password reset link
 ///
-/// For a member who forgot theirs. The link works once, within 24 hours, and is shown only once. The member is alerted. Needs
-/// `members.manage`, and every permission that the member has. API tokens can't do this. If the login also belongs to another
-/// organization, the answer is 409.
+/// Creates a single-use link for a member who forgot their password. The link expires after 24 hours and is shown only
+/// once. The member gets an alert. Needs `members.manage`, and every permission that the member has. API tokens can't
+/// create these links. Returns 409 if the login also belongs to another organization.
 #[utoipa::path(post, path = "/members/{id}/password-link", tag = "Members",
     responses((status = 200, description = "The link, shown only now", body = PasswordLink)))]
 async fn create_password_link(
@@ -103,9 +103,9 @@ async fn create_password_link(
 
 /// Erase a member's personal data
 ///
-/// For deactivated members. Their name and email address are replaced wherever Countersign keeps them, also in the audit
-/// log, and their API tokens are revoked. If they are in no other organization, their login is erased, too. This can't be
-/// undone. Needs `members.manage`, and only owners can do it. API tokens can't.
+/// The member must be deactivated. Replaces their name and email address everywhere in Countersign, including the audit
+/// log, and revokes their API tokens. Also erases their login if they aren't in another organization. You can't undo an
+/// erasure. Needs `members.manage`. Only owners can erase a member, and not with an API token.
 #[utoipa::path(post, path = "/members/{id}/erasure", tag = "Members",
     responses((status = 200, description = "The member, as an erased person", body = MemberView)))]
 async fn erase(
@@ -119,8 +119,8 @@ async fn erase(
 
 /// List duplicate members
 ///
-/// Active members who are the same person as the member in `duplicateOf`, sorted by name. They can't approve. Deactivate each,
-/// or keep it in the other's place. Needs `members.manage`.
+/// Lists active members who are the same person as the member in `duplicateOf`, sorted by name. Duplicates can't
+/// approve. Deactivate each duplicate, or keep it instead of the other member. Needs `members.manage`.
 #[utoipa::path(get, path = "/duplicate-members", tag = "Members", params(Paging),
     responses((status = 200, description = "One page of members", body = Page<MemberView>)))]
 async fn list_duplicates(
@@ -131,11 +131,11 @@ async fn list_duplicates(
     paging.cut(duplicates::list(&system, &caller).await?, |member| member.id)
 }
 
-/// Keep a duplicate in the place of the other member
+/// Keep a duplicate instead of the other member
 ///
-/// This member counts from now on, and is reactivated if need be. The person's other members are deactivated. Teams and org
-/// roles aren't moved. The answer is 409 for a member who is no duplicate, and if the provider deactivated the person. Needs
-/// `members.manage`, and the permissions of both members.
+/// Makes this member the one that represents the person, and reactivates it if necessary. Deactivates the person's
+/// other members. Teams and org roles aren't moved. Returns 409 if the member isn't a duplicate, or if the identity
+/// provider deactivated the person. Needs `members.manage`, and the permissions of both members.
 #[utoipa::path(post, path = "/members/{id}/keep", tag = "Members", params(Confirm),
     responses((status = 200, description = "The member", body = MemberView)))]
 async fn keep(
@@ -147,10 +147,10 @@ async fn keep(
     Ok(Json(duplicates::keep(&system, &caller, id, confirm).await?))
 }
 
-/// Mark a duplicate as a person of their own
+/// Mark a duplicate as a separate person
 ///
-/// The member counts again once they are active. The answer is 409 for a member who is no duplicate, and while a provider knows
-/// both members by one address. Needs `members.manage`.
+/// The member counts as a separate person again once they're active. Returns 409 if the member isn't a duplicate, or if
+/// an identity provider has the same email address for both members. Needs `members.manage`.
 #[utoipa::path(post, path = "/members/{id}/separation", tag = "Members",
     responses((status = 200, description = "The member", body = MemberView)))]
 async fn separate(

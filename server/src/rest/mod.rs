@@ -1,8 +1,8 @@
-//! The REST interface: `/api/v1` and its description.
+//! The REST API at `/api/v1`, and its documentation.
 //!
-//! One file a group of operations; a handler takes the caller and a body out of the request, calls one
-//! verb of `service`, and answers with the wire types that pages and command line share. Every
-//! error is a [`problem`]. The OpenAPI document is made of the handlers themselves ([`openapi`]).
+//! Each file holds one group of endpoints. A handler extracts the caller and the body, calls one `service` operation,
+//! and responds with the wire types that the pages and the CLI share. Every error is a [`problem`]. The [`openapi`]
+//! document is generated from the handlers.
 
 mod actions;
 mod alerts;
@@ -51,7 +51,7 @@ use utoipa_axum::router::OpenApiRouter;
 use crate::state::AppState;
 use problem::{Problem, kinds};
 
-/// Every operation, to be described or to be served.
+/// Collects all endpoints, for both the router and the OpenAPI document.
 fn operations() -> OpenApiRouter<AppState> {
     OpenApiRouter::with_openapi(openapi::head())
         .merge(requests::routes())
@@ -86,7 +86,7 @@ fn operations() -> OpenApiRouter<AppState> {
         .merge(session::routes())
 }
 
-/// What is to be mounted at `/api`.
+/// Builds the router to mount at `/api`.
 pub fn router() -> Router<AppState> {
     Router::new()
         .nest("/v1", operations().into())

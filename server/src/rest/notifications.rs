@@ -1,4 +1,5 @@
-//! `/notifications` and `/notification-preferences`: one's own, in person.
+//! REST endpoints for the caller's own notifications and notification settings (`/notifications`,
+//! `/notification-preferences`). API tokens can't use them.
 
 use axum::extract::State;
 use governance::wire::Page;
@@ -18,16 +19,16 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(list)).routes(routes!(read)).routes(routes!(preferences, set_preferences))
 }
 
-/// Which notifications to list.
+/// Query parameters for listing notifications.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 struct Filter {
-    /// Only those that you have not read.
+    /// Return only unread notifications.
     #[serde(default)]
     #[param(required = false)]
     unread: bool,
-    /// The `next` of the previous page.
+    /// The `next` cursor from the previous page.
     after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     limit: Option<u64>,
@@ -35,8 +36,8 @@ struct Filter {
 
 /// List notifications
 ///
-/// Yours, newest first. Each request has at most one of each kind. News make it unread again and move it to the top.
-/// API tokens have none.
+/// Lists your notifications, newest first. Each request has at most one notification of each kind. New activity marks
+/// that notification as unread again and moves it to the top. API tokens have no notifications.
 #[utoipa::path(get, path = "/notifications", tag = "Notifications", params(Filter),
     responses((status = 200, description = "One page of notifications", body = Page<NotificationView>)))]
 async fn list(
@@ -50,7 +51,8 @@ async fn list(
 
 /// Mark notifications as read
 ///
-/// Either some of yours by id, or all. Ids of other people's notifications do nothing. API tokens have none.
+/// Marks specific notifications as read by id, or all of yours. Ids of other people's notifications are ignored. API
+/// tokens have no notifications.
 #[utoipa::path(post, path = "/notifications/read", tag = "Notifications",
     responses((status = 200, description = "The number of unread notifications", body = Unread)))]
 async fn read(
@@ -63,8 +65,8 @@ async fn read(
 
 /// Show your notification settings
 ///
-/// By default, you get all kinds, in the app and by email, at any hour. If the server sends no emails, the email
-/// settings have no effect. API tokens have none.
+/// By default, you get all kinds of notifications, in the app and by email, at any hour. If the server doesn't send
+/// email, the email settings have no effect. API tokens have no notification settings.
 #[utoipa::path(get, path = "/notification-preferences", tag = "Notifications",
     responses((status = 200, description = "Your notification settings", body = NotificationPreferences)))]
 async fn preferences(
@@ -76,8 +78,9 @@ async fn preferences(
 
 /// Change your notification settings
 ///
-/// They apply to new notifications. Fields that you leave out are reset to their defaults. Kinds that you turn off
-/// aren't emailed either. You can't turn off alerts, and they are emailed at any hour. API tokens have none.
+/// The settings apply to new notifications. Fields that you leave out are reset to their defaults. Kinds that you turn
+/// off aren't emailed either. You can't turn off alerts, which are emailed at any hour. API tokens have no notification
+/// settings.
 #[utoipa::path(put, path = "/notification-preferences", tag = "Notifications",
     responses((status = 200, description = "Your notification settings", body = NotificationPreferences)))]
 async fn set_preferences(

@@ -1,4 +1,4 @@
-//! Emergencies: two that were reviewed, one whose review is overdue, one that ended yesterday.
+//! Demo break-glass sessions: two that were reviewed, one whose review is overdue, and one that ended yesterday.
 
 use chrono::TimeDelta;
 use governance::wire::requests::ResultStatus::Succeeded;
@@ -8,7 +8,7 @@ use crate::demo::payloads::{command, image};
 use crate::demo::play::Act::{Claim, EndSession, Expire, Report, ReviewSession};
 use crate::demo::play::Emergency;
 
-/// The stories. What was done in a session is a story of its own, within its time.
+/// Each request that is made during a session is a separate scenario, timed to fall within the session.
 pub fn stories(on: &Calendar) -> Vec<Story> {
     let mut stories = payments_down(on);
     stories.extend(full_disks(on));
@@ -17,7 +17,7 @@ pub fn stories(on: &Calendar) -> Vec<Story> {
     stories
 }
 
-/// Card payments fail, behind a freeze.
+/// Card payments fail while the environment is frozen.
 fn payments_down(on: &Calendar) -> Vec<Story> {
     let session = Emergency {
         reason: "Card payments fail for every customer since 11:02 (INC-2291). The rollback cannot wait for two approvals.",
@@ -55,7 +55,7 @@ fn payments_down(on: &Calendar) -> Vec<Story> {
     ]
 }
 
-/// Last month, whatever day it is: a deletion that could have waited for approval.
+/// An unjustified session for a deletion that could have waited for approval. It always falls in the previous month.
 fn full_disks(on: &Calendar) -> Vec<Story> {
     let session = Emergency {
         reason: "A runaway job fills the disks in Virginia (INC-2274).",
@@ -83,7 +83,7 @@ fn full_disks(on: &Calendar) -> Vec<Story> {
     ]
 }
 
-/// Nodes hang; nobody has reviewed it.
+/// A session for hanging nodes that no one has reviewed.
 fn stuck_nodes(on: &Calendar) -> Vec<Story> {
     let session = Emergency {
         reason: "Nodes in Virginia hang and jobs pile up (INC-2294); whoever could approve is on a flight.",
@@ -107,7 +107,7 @@ fn stuck_nodes(on: &Calendar) -> Vec<Story> {
     ]
 }
 
-/// Yesterday, when nothing was bypassed in the end.
+/// A session on the previous working day that ended without bypassing any approval.
 fn bad_certificate(on: &Calendar) -> Vec<Story> {
     let session = Emergency {
         reason: "The public certificate of the API expires at five and its renewal failed (INC-2301).",

@@ -1,9 +1,9 @@
-//! Freezes, which Countersign carries out itself.
+//! Demo requests that freeze and unfreeze environments. Countersign runs these requests itself.
 
 use super::{Calendar, Story};
 use crate::demo::play::approve;
 
-/// The stories: one freeze that was lifted again, and one that holds.
+/// Returns one freeze that was later lifted, and one that is still active.
 pub fn stories(on: &Calendar) -> Vec<Story> {
     vec![
         Story::freeze(

@@ -1,4 +1,4 @@
-//! What was asked for in the past weeks, and what came of it.
+//! The scenarios that make up the demo's request history.
 
 mod break_glass;
 mod freezes;
@@ -11,7 +11,7 @@ use governance::wire::requests::TargetBody;
 use super::calendar::Calendar;
 use super::play::Story;
 
-/// All of them, in no order.
+/// Returns all scenarios, unsorted.
 pub fn all(calendar: &Calendar) -> Vec<Story> {
     let mut stories = shipped::stories(calendar);
     stories.extend(stopped::stories(calendar));
@@ -25,6 +25,7 @@ fn environment(project: &str, name: &str) -> TargetBody {
     TargetBody { project: Some(project.to_owned()), environment: Some(name.to_owned()), cluster: None }
 }
 
+/// Returns the target for a project's production environment.
 fn production(project: &str) -> TargetBody {
     environment(project, "production")
 }

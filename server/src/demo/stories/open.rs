@@ -1,4 +1,4 @@
-//! Requests that are still on their way.
+//! Demo requests that are pending, approved or running, and one that finished recently.
 
 use governance::wire::requests::ResultStatus::Succeeded;
 use serde_json::json;
@@ -8,10 +8,9 @@ use crate::demo::payloads::{command, image, manifest, promotion, replicas, setti
 use crate::demo::play::Act::{Claim, Comment, Report};
 use crate::demo::play::approve;
 
-/// How many minutes the one that is being carried out has taken.
+/// The age of the running request.
 const UNDER_WAY: i64 = 16;
 
-/// The stories.
 pub fn stories(on: &Calendar) -> Vec<Story> {
     let mut stories = pending(on);
     stories.extend(decided(on));
@@ -21,7 +20,7 @@ pub fn stories(on: &Calendar) -> Vec<Story> {
 fn pending(on: &Calendar) -> Vec<Story> {
     let deploy = |at, by, target, reason| Story::ask(at, by, "release.deploy", target, reason);
     vec![
-        // Older than a day: stale.
+        // These requests are older than a day, so they're shown as stale.
         Story::ask(
             on.workday(4, 11, 5),
             "lena",
@@ -61,7 +60,7 @@ spec:
 ",
         ))
         .then(30, approve("tomas", "Should have been there long ago.")),
-        // Of the last hours.
+        // These requests were opened in the last few hours.
         deploy(on.ago(9 * 60), "pipeline", production("api"), "Release 1.5.0: webhooks for orders, build 1987")
             .with(image("api", "1.4.1", "1.5.0"))
             .then(65, approve("daniel", "Reviewed with the team."))
@@ -106,7 +105,7 @@ spec:
 fn decided(on: &Calendar) -> Vec<Story> {
     let settled = on.settled(UNDER_WAY);
     vec![
-        // Approved, and nobody has claimed it yet.
+        // Approved, but not claimed yet.
         Story::ask(
             on.ago(4 * 60),
             "ethan",
@@ -117,7 +116,7 @@ fn decided(on: &Calendar) -> Vec<Story> {
         .with(image("api", "1.4.1", "1.4.0"))
         .then(20, approve("priya", "Good to have."))
         .then(33, approve("grace", "")),
-        // Being carried out.
+        // Claimed and still running.
         Story::ask(
             settled - chrono::TimeDelta::minutes(UNDER_WAY),
             "lena",

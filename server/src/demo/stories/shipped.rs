@@ -1,4 +1,4 @@
-//! Requests that were carried out, well or badly.
+//! Demo requests that were run, and either succeeded or failed.
 
 use governance::wire::requests::ResultStatus::{Failed, Succeeded};
 use serde_json::json;
@@ -8,7 +8,6 @@ use crate::demo::payloads::{command, image, manifest, promotion, replicas, setti
 use crate::demo::play::Act::{Claim, ClaimAnother, Comment, Report, Retract};
 use crate::demo::play::approve;
 
-/// The stories.
 pub fn stories(calendar: &Calendar) -> Vec<Story> {
     let mut stories = releases(calendar);
     stories.extend(clusters(calendar));

@@ -1,4 +1,4 @@
-//! Requests that were rejected, cancelled, or ran out of time.
+//! Demo requests that were rejected, cancelled or expired.
 
 use governance::wire::requests::ResultStatus::Succeeded;
 use serde_json::json;
@@ -8,11 +8,10 @@ use crate::demo::payloads::{command, image, promotion, replicas, settings};
 use crate::demo::play::Act::{Cancel, Claim, Comment, Expire, Report};
 use crate::demo::play::{approve, reject};
 
-/// After how many minutes a pending request, and an approval, is over.
+/// A pending request expires after a week, and an approval after a day.
 const WEEK: i64 = 7 * 24 * 60;
 const DAY: i64 = 24 * 60;
 
-/// The stories.
 pub fn stories(on: &Calendar) -> Vec<Story> {
     let deploy = |at, by, target, reason| Story::ask(at, by, "release.deploy", target, reason);
     vec![
@@ -72,7 +71,8 @@ pub fn stories(on: &Calendar) -> Vec<Story> {
         )
         .with(image("checkout", "5.12.0-rc.7", "5.12.1-rc.1"))
         .then(DAY + 1, Expire),
-        // Approved in time, claimed too late in the day: the off-hours policy was not part of the approval.
+        // Approved during working hours but claimed after them. The claim is refused, because the approval didn't cover
+        // the off-hours policy.
         deploy(on.workday(5, 17, 10), "daniel", production("api"), "Index for the search in orders")
             .named("index")
             .with(settings(

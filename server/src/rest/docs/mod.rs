@@ -1,5 +1,5 @@
-//! `/api/docs`: the OpenAPI document as a page to read. It is complete without its script, which only narrows it, and
-//! needs no other host.
+//! Serves the OpenAPI document as an HTML page at `/api/docs`. The page loads nothing from other hosts, and only needs
+//! JavaScript for its search filter.
 
 mod operation;
 mod page;
@@ -14,7 +14,7 @@ use axum::response::{Html, IntoResponse};
 use super::openapi::DOCUMENT;
 use crate::config::Config;
 
-/// `GET /api/docs`.
+/// Handles `GET /api/docs`.
 pub async fn page(State(config): State<Arc<Config>>) -> impl IntoResponse {
     let policy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; frame-ancestors 'none'; \
                   base-uri 'none'";
@@ -22,12 +22,12 @@ pub async fn page(State(config): State<Arc<Config>>) -> impl IntoResponse {
     (headers, Html(page::render(&DOCUMENT, config.token_requests_per_minute)))
 }
 
-/// `GET /api/docs.css`.
+/// Handles `GET /api/docs.css`.
 pub async fn style() -> impl IntoResponse {
     ([(header::CONTENT_TYPE, "text/css; charset=utf-8")], include_str!("style.css"))
 }
 
-/// `GET /api/docs.js`.
+/// Handles `GET /api/docs.js`.
 pub async fn script() -> impl IntoResponse {
     ([(header::CONTENT_TYPE, "text/javascript; charset=utf-8")], include_str!("filter.js"))
 }

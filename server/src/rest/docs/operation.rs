@@ -1,4 +1,4 @@
-//! One operation.
+//! Renders OpenAPI operations for the API reference page.
 
 use leptos::either::Either;
 use leptos::prelude::*;
@@ -9,7 +9,7 @@ use super::schema;
 
 const METHODS: [&str; 5] = ["get", "post", "put", "patch", "delete"];
 
-/// The operations of a group, by address.
+/// Renders the operations that have this tag, ordered by path.
 pub fn of_tag(document: &Value, tag: &str) -> impl IntoView + use<> {
     let paths = document["paths"].as_object().into_iter().flatten();
     let operations = paths.flat_map(|(path, item)| METHODS.map(|method| (method, path, &item[method])));
@@ -17,12 +17,12 @@ pub fn of_tag(document: &Value, tag: &str) -> impl IntoView + use<> {
     ours.map(|(method, path, operation)| show(method, path, operation)).collect_view()
 }
 
-/// A JSON text, or nothing.
+/// Returns a JSON string's contents, or an empty string for any other value.
 pub fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// A text in which code stands between backticks.
+/// Renders text, with the parts between backticks as `<code>`.
 pub fn code(text: &str) -> impl IntoView + use<> {
     let parts = text.split('`').map(str::to_owned).enumerate();
     parts

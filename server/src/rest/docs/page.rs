@@ -1,4 +1,4 @@
-//! The whole page.
+//! Renders the API reference page from the OpenAPI document.
 
 use leptos::prelude::*;
 use serde_json::Value;
@@ -8,7 +8,7 @@ use super::operation::{self, code, text};
 use super::schema;
 use crate::rest::problem::kinds;
 
-/// The page as a text. `per_minute` is how many requests an API token may send a minute; 0 for any number.
+/// Renders the page as HTML. `per_minute` is the rate limit of an API token, or 0 if there's no limit.
 pub fn render(document: &Value, per_minute: u32) -> String {
     let tags: Vec<&str> = document["tags"].as_array().into_iter().flatten().map(|tag| text(&tag["name"])).collect();
     let groups = document["tags"].as_array().into_iter().flatten().map(|tag| group(document, tag)).collect_view();

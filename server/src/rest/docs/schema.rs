@@ -1,4 +1,4 @@
-//! Schemas, in short.
+//! Renders summaries of JSON schemas for the API reference page.
 
 use leptos::either::EitherOf3;
 use leptos::prelude::*;
@@ -7,7 +7,7 @@ use words::view;
 
 use super::operation::{code, text};
 
-/// A named schema with its fields.
+/// Renders a named schema with a table of its fields.
 pub fn component(name: &str, schema: &Value) -> impl IntoView + use<> {
     let parts = schema["allOf"].as_array().map_or_else(|| vec![schema], |parts| parts.iter().collect());
     let rows: Vec<_> = parts.iter().flat_map(|part| fields(part)).collect();
@@ -41,7 +41,8 @@ fn fields(schema: &Value) -> Vec<AnyView> {
     fields.collect()
 }
 
-/// What a schema allows, on one line: a link to a named one, a list, words, or a type.
+/// Renders a schema's type on one line: a link to a named schema, alternatives, enum values, an array or a primitive
+/// type.
 pub fn kind(schema: &Value) -> AnyView {
     if let Some(name) = schema["$ref"].as_str().and_then(|path| path.rsplit('/').next()) {
         return view! { <a href=format!("#{}", anchor(name))><code>{name.to_owned()}</code></a> }.into_any();

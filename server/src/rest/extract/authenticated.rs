@@ -1,4 +1,4 @@
-//! On whose behalf a request acts.
+//! Extracts the authenticated caller of a REST request.
 
 use app::session::Visit;
 use axum::extract::FromRequestParts;
@@ -10,8 +10,8 @@ use crate::auth::token;
 use crate::rest::problem::Problem;
 use crate::state::AppState;
 
-/// The member who sent the request: through an API token where there is an `Authorization` header,
-/// otherwise by the session cookie, in the organization that they opened there.
+/// The caller of a request. If there's an `Authorization` header, its API token identifies the caller. Otherwise the
+/// session cookie does, in the organization that the session has selected.
 pub struct Authenticated(pub Caller);
 
 impl FromRequestParts<AppState> for Authenticated {

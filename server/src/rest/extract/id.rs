@@ -1,4 +1,4 @@
-//! The id in an address.
+//! Extracts ids from the URL path.
 
 use axum::extract::{FromRequestParts, Path};
 use axum::http::request::Parts;
@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use crate::rest::problem::{Problem, kinds};
 
-/// The id in the path. What is no id is the id of nothing: 404.
+/// An id from the path. A malformed id returns 404, like an unknown id.
 pub struct Id<T>(pub T);
 
 impl<S: Send + Sync, T: FromStr> FromRequestParts<S> for Id<T> {
@@ -19,8 +19,7 @@ impl<S: Send + Sync, T: FromStr> FromRequestParts<S> for Id<T> {
     }
 }
 
-/// The id in the path and the number after it, as of a version. What is no number is the number of
-/// nothing.
+/// An id from the path and the number after it, such as a version number. Returns 404 if either is malformed.
 pub struct IdAndNumber<T>(pub T, pub u32);
 
 impl<S: Send + Sync, T: FromStr> FromRequestParts<S> for IdAndNumber<T> {

@@ -1,4 +1,4 @@
-//! `Idempotency-Key`.
+//! Extracts the `Idempotency-Key` header.
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
@@ -8,16 +8,15 @@ use utoipa::IntoParams;
 
 use crate::rest::problem::Problem;
 
-/// The name of the header.
 const HEADER: &str = "Idempotency-Key";
 
-/// The header as the document describes it.
+/// Describes the header in the OpenAPI document.
 #[derive(IntoParams)]
 #[into_params(parameter_in = Header)]
 #[allow(dead_code, reason = "only its description is used")]
 pub struct IdempotencyHeader {
-    /// A value of your choice, at most 255 characters. If you repeat a call with the same key and body, you get the
-    /// result of the first call. With another body, the answer is 409.
+    /// A value of your choice, with at most 255 characters. Repeating a call with the same key and body returns the
+    /// result of the first call. Reusing the key with a different body returns 409.
     #[param(rename = "Idempotency-Key")]
     idempotency_key: Option<String>,
 }
@@ -26,10 +25,8 @@ pub struct IdempotencyHeader {
 pub struct IdempotencyKey(Option<String>);
 
 impl IdempotencyKey {
-    /// The key for a body; `what` names the kind of thing that is created.
-    ///
-    /// # Errors
-    /// A key that is empty or too long.
+    /// Combines the key with the request body and the kind of resource that is created. Fails if the key is empty or
+    /// too long.
     pub fn of(&self, what: &str, body: &impl Serialize) -> Result<Option<Idempotency>, Problem> {
         Ok(self.0.as_deref().map(|key| Idempotency::new(key, what, body)).transpose()?)
     }

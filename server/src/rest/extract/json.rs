@@ -1,5 +1,4 @@
-//! JSON bodies, read strictly: an unknown field is refused, so that a typing error never weakens a
-//! policy.
+//! Extracts JSON bodies strictly. Unknown fields are rejected, so that a typo can't weaken a policy.
 
 use axum::body::Bytes;
 use axum::extract::{FromRequest, Request};
@@ -13,23 +12,23 @@ use super::reading::field_error;
 use crate::body::{Unread, whole};
 use crate::rest::problem::{Problem, kinds};
 
-/// How many bytes the body of an operation can have: an extension of its requests, where it isn't the default.
+/// The maximum body size in bytes. Add it to a route as an extension to override the default.
 #[derive(Clone, Copy, Debug)]
 pub struct BodyLimit(pub usize);
 
 impl BodyLimit {
-    /// For text from a log, which is shortened when it is read.
+    /// The limit for bodies that contain log output, which is truncated during parsing.
     pub const LOG: Self = Self(16 * 1024 * 1024);
 }
 
-/// For what has no payload.
+/// The limit for endpoints that don't accept a payload.
 impl Default for BodyLimit {
     fn default() -> Self {
         Self(1024 * 1024)
     }
 }
 
-/// A JSON body, in or out.
+/// A JSON request or response body.
 pub struct Json<T>(pub T);
 
 impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Json<T> {
@@ -49,7 +48,7 @@ impl<T: Serialize> IntoResponse for Json<T> {
     }
 }
 
-/// A JSON body that may be left out, for operations whose every field is optional.
+/// A JSON body that can be omitted, for endpoints whose fields are all optional.
 pub struct Optional<T>(pub T);
 
 impl<S: Send + Sync, T: DeserializeOwned + Default> FromRequest<S> for Optional<T> {
@@ -66,7 +65,7 @@ impl<S: Send + Sync, T: DeserializeOwned + Default> FromRequest<S> for Optional<
     }
 }
 
-/// A JSON body with text from a log: bytes that are no UTF-8 are read as U+FFFD, so that the report is not lost.
+/// A JSON body that contains log output. Invalid UTF-8 is replaced with U+FFFD, so that the report isn't lost.
 pub struct JsonWithLog<T>(pub T);
 
 impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for JsonWithLog<T> {
@@ -89,9 +88,9 @@ async fn bytes(request: Request) -> Result<Bytes, Problem> {
 }
 
 fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
-    // Editors on Windows begin a file with a byte order mark.
+    // Some Windows editors start files with a byte order mark.
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-    // serde would take a list for an object with its fields in order.
+    // Reject arrays, because serde would accept one as a struct with its fields in order.
     if bytes.trim_ascii_start().starts_with(b"[") {
         return Err(Problem::field("body", t!(problems.not_an_object)));
     }

@@ -1,4 +1,4 @@
-//! What handlers take out of a request. Each refuses with a problem.
+//! Axum extractors for the REST handlers. Each rejects invalid input with a problem response.
 
 mod authenticated;
 mod id;

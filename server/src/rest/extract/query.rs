@@ -1,5 +1,5 @@
-//! Query strings, read strictly: an unknown parameter is refused, so that a mistyped filter never
-//! widens a list.
+//! Extracts query strings strictly. Unknown parameters are rejected, so that a mistyped filter can't return too many
+//! results.
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use super::reading::field_error;
 use crate::rest::problem::Problem;
 
-/// The query string.
+/// The parsed query string.
 pub struct Query<T>(pub T);
 
 impl<S: Send + Sync, T: DeserializeOwned> FromRequestParts<S> for Query<T> {

@@ -1,9 +1,9 @@
-//! Errors of reading a value, as errors of a field.
+//! Converts serde's error messages into user-facing field errors.
 
 use governance::FieldErrors;
 use std::fmt::Display;
 
-/// What serde and the types call a value, and what people do.
+/// Maps the type names in serde's "expected …" messages to user-facing names.
 const KINDS: [(&str, &str); 10] = [
     ("a string", t!(problems.a_text)),
     ("a sequence", t!(problems.a_list)),
@@ -17,7 +17,7 @@ const KINDS: [(&str, &str); 10] = [
     ("an RFC 3339 formatted date and time string", t!(problems.a_time)),
 ];
 
-/// What the types say of a text that they cannot parse.
+/// Maps the prefixes of `FromStr` error messages to user-facing messages.
 const TEXTS: [(&str, &str); 6] = [
     ("provided string was not `true` or `false`", t!(problems.not_true_or_false)),
     ("invalid digit found in string", t!(problems.not_a_whole_number)),
@@ -27,10 +27,10 @@ const TEXTS: [(&str, &str); 6] = [
     ("premature end of input", t!(problems.not_a_time)),
 ];
 
-/// The error of one field, from where serde stood and what it said.
+/// Builds a field error from serde's path and message.
 ///
-/// `serde` names unknown and missing fields in its sentence and points at their parent; here
-/// they are what the error is about.
+/// For an unknown or missing field, serde's path can point at the parent, and only the message names the field. The
+/// result points at the field itself.
 pub fn field_error(path: &str, said: &impl Display) -> FieldErrors {
     let said = said.to_string();
     let said = said.split(" at line ").next().unwrap_or_default();
@@ -53,11 +53,12 @@ pub fn field_error(path: &str, said: &impl Display) -> FieldErrors {
     FieldErrors::one(if path.is_empty() { "body" } else { path }, in_words(said))
 }
 
+/// Splits the text after `prefix` into the field name, which ends at a backtick, and the rest.
 fn named<'a>(said: &'a str, start: &str) -> Option<(&'a str, &'a str)> {
     said.strip_prefix(start)?.split_once('`')
 }
 
-/// The path of a field, of which `path` is the parent, or the field itself where serde already stood on it.
+/// Appends `field` to `path`, unless `path` already ends with that field.
 fn below(path: &str, field: &str) -> String {
     match path {
         "" => field.to_owned(),

@@ -1,4 +1,4 @@
-//! Every route on one page, and what all of them go through.
+//! The server's top-level routes and the middleware that wraps them.
 
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, MatchedPath};
@@ -24,11 +24,10 @@ use crate::web::{
 };
 use crate::{auth, metrics, rest, scim, sessions};
 
-/// The largest body with a payload: the largest one and as much before it, beside some other fields. Forms write a
-/// letter in up to three times its bytes, and so does JSON.
+/// The size limit for HTTP bodies that carry a payload. It fits a payload and a `before` of the maximum size, plus 1
+/// MiB for other fields. Form and JSON encoding can each triple the size of a character.
 pub const MAX_BODY: usize = 2 * 3 * PAYLOAD_MOST + 1024 * 1024;
 
-/// The whole site over `state`.
 pub fn router(state: AppState) -> Router {
     let site = {
         let options = state.options.clone();
@@ -49,7 +48,7 @@ pub fn router(state: AppState) -> Router {
         .nest("/api", rest::router())
         .leptos_routes_with_handler(site, get(pages::show))
         .route_layer(from_fn(outage::look_first))
-        // What follows needs no session.
+        // The routes below need no session.
         .route("/healthz", get(health::alive))
         .route("/readyz", get(health::ready))
         .nest(scim::PATH, scim::router())
@@ -75,8 +74,8 @@ pub fn router(state: AppState) -> Router {
     base::below(state.config.public_path(), site)
 }
 
-/// Refuses what another site sends with a reader's cookies: by `Sec-Fetch-Site`, or without it by
-/// comparing `Origin` with `Host`. Behind a proxy that changes `Host`, the public address counts too.
+/// Builds the CSRF layer, which rejects cross-site requests by `Sec-Fetch-Site`, or else by comparing `Origin` with
+/// `Host`. The public origin is also trusted, in case a proxy rewrites `Host`.
 fn forgery(config: &Config) -> CsrfLayer<fn(ProtectionError) -> Response> {
     let layer = CsrfLayer::new().add_trusted_origin(config.public_origin()).unwrap_or_default();
     layer.with_rejection_response(rest::problem::cross_site)
@@ -84,8 +83,8 @@ fn forgery(config: &Config) -> CsrfLayer<fn(ProtectionError) -> Response> {
 
 fn span<B>(request: &Request<B>) -> tracing::Span {
     let id = request.extensions().get::<RequestId>().and_then(|id| id.header_value().to_str().ok()).unwrap_or_default();
-    // The pattern, not the path: one-time addresses are secrets, and logs are not.
+    // Log the route pattern instead of the path, because the paths of one-time links contain secrets.
     let route = request.extensions().get::<MatchedPath>().map(MatchedPath::as_str).unwrap_or_default();
-    // At the highest level, so that errors carry the request's id whatever `RUST_LOG` says.
+    // Use the error level, so that logged errors carry the request id regardless of `RUST_LOG`.
     tracing::error_span!("request", method = %request.method(), route, id)
 }

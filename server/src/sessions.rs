@@ -1,7 +1,8 @@
-//! Browser sessions: the cookie, and the table they are kept in.
+//! Browser sessions: the cookie, and the store that keeps sessions in the database.
 //!
-//! A session ends 12 hours after it was last used, and 7 days after it began whatever happens. One from a provider ends
-//! sooner, so that the provider is asked again. Only visitors of whom there is something to remember get one.
+//! A session expires 12 hours after its last use, and at most 7 days after it began. A single sign-on session expires
+//! sooner, so that the provider checks the user again. Visitors only get a session once there is data to store for
+//! them.
 
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -22,16 +23,16 @@ use tower_sessions::{Expiry, SessionManagerLayer, SessionStore};
 
 use crate::config::Config;
 
-/// How long a session lasts without being used.
+/// A session expires after this long without use.
 pub const IDLE: TimeDelta = TimeDelta::hours(12);
-/// How long it lasts at most.
+/// A session expires this long after it began, even if it's in use.
 pub const ABSOLUTE: TimeDelta = TimeDelta::days(7);
-/// How long it lasts when nobody is signed in: a notice waits for the next page, no longer.
+/// The idle timeout if no one is logged in. It's short, because such a session only carries a notice to the next page.
 pub const ANONYMOUS: TimeDelta = TimeDelta::hours(1);
 
-/// The layer that gives every request its session.
+/// Builds the layer that attaches a session to every HTTP request.
 pub fn layer(config: &Config, system: &System) -> SessionManagerLayer<Sessions> {
-    // A browser lets nobody but this very host set a cookie with this prefix. It takes one only for all paths of the host.
+    // Browsers let only this exact host set a `__Host-` cookie, and accept one only if it covers all paths of the host.
     let whole_host = config.public_path().is_empty();
     let name = if config.is_https() && whole_host { "__Host-countersign" } else { "countersign" };
     let with_provider = TimeDelta::hours(config.single_sign_on.oidc_session_hours.into());
@@ -44,11 +45,10 @@ pub fn layer(config: &Config, system: &System) -> SessionManagerLayer<Sessions> 
         .with_expiry(Expiry::OnInactivity(Duration::seconds(IDLE.num_seconds())))
 }
 
-/// The sessions in the database.
 #[derive(Clone, Debug)]
 pub struct Sessions {
     system: System,
-    /// How long one lasts at most that began with a provider.
+    /// The maximum lifetime of a session that began with single sign-on.
     with_provider: TimeDelta,
 }
 
@@ -63,10 +63,10 @@ impl SessionStore for Sessions {
     }
 
     async fn save(&self, record: &Record) -> Result<()> {
-        // A session that was ended meanwhile stays ended.
+        // Don't recreate a session that was deleted in the meantime.
         let Some(before) = self.find(&record.id).await? else { return Ok(()) };
         match kept::save(&self.system, &self.row(record, before.created_at, self.system.now())?).await {
-            // While nothing can be written, people read on.
+            // If the database can't be written and only last-use data would be lost, let the user keep reading.
             Err(service::Error::Unavailable(_)) if has_all(&before, record) => Ok(()),
             done => done.map_err(backend),
         }
@@ -90,18 +90,19 @@ impl Sessions {
         kept::load(&self.system, &id.to_string()).await.map_err(backend)
     }
 
-    /// The row of a session that began at `began` and is used now.
+    /// Builds the database row for a session that was created at `created_at` and last used at `now`.
     fn row(&self, record: &Record, began: Timestamp, now: Timestamp) -> Result<kept::Record> {
         let who = record.data.get(Who::KEY).map(|who| serde_json::from_value::<Who>(who.clone())).transpose();
         let signed_in = who.map_err(|error| Error::Encode(error.to_string()))?.map(|who| who.login);
         let idle = if signed_in.is_some() { IDLE } else { ANONYMOUS };
-        // From the login there: a second factor later begins a new session, without the provider.
+        // Count from the login at the provider, because a later second factor starts a new session without asking the
+        // provider again.
         let asked = |provider: &Value| serde_json::from_value::<Timestamp>(provider["at"].clone()).unwrap_or(began);
         let end =
             record.data.get(Visit::PROVIDER).map_or(began + ABSOLUTE, |provider| asked(provider) + self.with_provider);
         Ok(kept::Record {
             key: kept::key(&record.id.to_string()),
-            // A log-in that waits for its second factor ends with the sessions of its login.
+            // Link a pending second-factor session to its login, so that ending the login's sessions ends this one too.
             login: signed_in.or_else(|| record.data.get(Visit::SECOND_STEP).and_then(Visit::awaits)),
             data: serde_json::to_vec(&record.data).map_err(|error| Error::Encode(error.to_string()))?,
             created_at: began,
@@ -110,7 +111,8 @@ impl Sessions {
     }
 }
 
-/// Whether a session is kept with all that it holds now, but for when and from where it was last used.
+/// Returns whether the stored session already has all the data in `record`, ignoring the time and browser of its last
+/// use.
 fn has_all(kept: &kept::Record, record: &Record) -> bool {
     let kept: HashMap<String, Value> = serde_json::from_slice(&kept.data).unwrap_or_default();
     let timeless = |value: &Value| {
@@ -125,12 +127,12 @@ fn has_all(kept: &kept::Record, record: &Record) -> bool {
 }
 
 tokio::task_local! {
-    /// What kept the database from reading or keeping the session of the request that runs in this task. The errors of
-    /// sessions are only texts.
+    /// The database outage, if any, that prevented loading or saving the current request's session. It's passed
+    /// separately because session store errors are only strings.
     static OUTAGE: Cell<Option<Outage>>;
 }
 
-/// Runs a request, and gives the outage that its session met.
+/// Runs a request, and also returns any database outage that its session store ran into.
 pub async fn watched<T>(request: impl Future<Output = T>) -> (T, Option<Outage>) {
     let run = async {
         let answer = request.await;
@@ -139,14 +141,15 @@ pub async fn watched<T>(request: impl Future<Output = T>) -> (T, Option<Outage>)
     OUTAGE.scope(Cell::new(None), run).await
 }
 
-/// The outage that the session of the present request met, so far.
+/// Returns the database outage that the current request's session store has run into so far, if any.
 pub fn outage() -> Option<Outage> {
     OUTAGE.try_with(Cell::get).ok().flatten()
 }
 
+/// Converts a service error to a session store error, and records any outage for [`track_outage`].
 fn backend(error: service::Error) -> Error {
     if let service::Error::Unavailable(outage) = error {
-        // Nobody watches what is no request.
+        // The task-local isn't set outside a request, so ignore that error.
         let _ = OUTAGE.try_with(|met| met.set(Some(outage)));
     }
     let cause = std::error::Error::source(&error).map(ToString::to_string);

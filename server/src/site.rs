@@ -1,4 +1,4 @@
-//! Where the built site is: styles, wasm, fonts.
+//! Locates the built site assets (styles, wasm and fonts), which are either in a folder or embedded in the binary.
 
 pub mod inside;
 
@@ -8,15 +8,15 @@ use leptos::config::LeptosOptions;
 
 use crate::config::Config;
 
-/// How the names of styles, script and wasm begin in a folder; `output-name` in Cargo.toml.
+/// The file name prefix of the styles, script and wasm in a site folder. Must match `output-name` in Cargo.toml.
 const OUTPUT_NAME: &str = "countersign";
 
-/// What the pages need to know to link to the built files.
+/// Builds the Leptos options that pages need to link to the built assets.
 pub fn options(config: &Config) -> LeptosOptions {
     let folder = folder(config);
     LeptosOptions::builder()
         .output_name(if folder.is_some() { OUTPUT_NAME } else { inside::NAME })
-        // The list of hashed names lies beside the program; a test binary has none.
+        // The list of hashed file names is next to the executable. A test binary has no such list.
         .hash_files(folder.is_some() && beside_program("hash.txt").is_some())
         .site_root(folder.unwrap_or_default().to_string_lossy().into_owned())
         .site_pkg_dir("pkg")
@@ -24,7 +24,7 @@ pub fn options(config: &Config) -> LeptosOptions {
         .build()
 }
 
-/// The folder with the built site; none where the program has it inside.
+/// Returns the folder with the built site, or `None` if the embedded site is used.
 fn folder(config: &Config) -> Option<PathBuf> {
     if config.site_root.is_some() || !inside::FILES.is_empty() {
         return config.site_root.clone();
@@ -32,17 +32,17 @@ fn folder(config: &Config) -> Option<PathBuf> {
     Some(beside_program("site").unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/site")))
 }
 
-/// Whether the site is in the program.
+/// Returns whether the site is served from the binary instead of a folder.
 pub fn is_inside(options: &LeptosOptions) -> bool {
     options.site_root.is_empty()
 }
 
-/// Whether pages can load wasm. A program that `cargo install` built has none.
+/// Returns whether pages can load wasm. A binary built by `cargo install` has no wasm.
 pub fn has_wasm() -> bool {
     inside::HAS_WASM || inside::FILES.is_empty()
 }
 
-/// What to tell the administrator at the start.
+/// Returns a warning for the administrator if the site folder or the wasm is missing.
 pub fn warning(config: &Config) -> Option<String> {
     match folder(config) {
         Some(folder) if !folder.is_dir() => Some(t!(settings.site_missing, folder = folder.display())),

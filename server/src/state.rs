@@ -1,4 +1,4 @@
-//! What every request handler can reach.
+//! The state that all request handlers share.
 
 use std::sync::Arc;
 
@@ -17,32 +17,30 @@ use crate::outgoing::connections::{Connections, Unresolved};
 use crate::single_sign_on::SignOn;
 use crate::site;
 
-/// The process's shared things; cheap to clone.
+/// The server's shared state. Cheap to clone.
 #[derive(Clone, Debug, FromRef)]
 pub struct AppState {
-    /// The settings.
     pub config: Arc<Config>,
-    /// What service verbs need first.
+    /// The context that every service operation takes as its first argument.
     pub system: System,
-    /// Where the built site lies.
+    /// The location and names of the built site assets.
     pub options: LeptosOptions,
-    /// Cancelled when the process is about to end: whoever holds a request open lets go.
+    /// Cancelled when the server starts to shut down, so that handlers end their long-running responses.
     pub closing: CancellationToken,
-    /// What is counted.
     pub metrics: Metrics,
-    /// The providers with whose accounts people log in.
+    /// The single sign-on providers.
     pub sign_on: SignOn,
-    /// Whether ID tokens of jobs are genuine.
+    /// Verifies the ID tokens of pipeline jobs.
     pub id_tokens: IdTokens,
-    /// The logins that the login page offers; empty but in the demo.
+    /// The demo accounts that the login page offers. Empty outside demo mode.
     #[from_ref(skip)]
     pub demo: Arc<DemoLogins>,
 }
 
 impl AppState {
-    /// The state of a process with these settings.
     pub fn new(config: Config, system: System) -> Self {
-        // Admins of organizations enter the issuers of jobs. As there, plain HTTP needs an allowed network.
+        // Job issuer URLs are entered by organization admins, so apply the same rule as on entry: plain HTTP needs an
+        // allowed network.
         let unresolved = if system.egress().is_empty() { Unresolved::AllowHttps } else { Unresolved::Allow };
         let code_hosts = Connections::new(system.egress(), Proxies::from_env(), unresolved);
         Self {
@@ -57,13 +55,12 @@ impl AppState {
         }
     }
 
-    /// The same with providers, which the system knows already.
+    /// Sets the single sign-on providers. They must already be registered with `system`.
     #[must_use]
     pub fn with_sign_on(self, sign_on: SignOn) -> Self {
         Self { sign_on, ..self }
     }
 
-    /// The same with logins to offer.
     #[must_use]
     pub fn with_demo(self, logins: DemoLogins) -> Self {
         Self { demo: Arc::new(logins), ..self }

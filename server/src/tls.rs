@@ -1,17 +1,17 @@
-//! Errors of TLS in words that help an administrator.
+//! Turns TLS errors into messages that an administrator can act on.
 
 use std::error::Error;
 
 use rustls::CertificateError as Bad;
 
-/// The error of TLS that an error is or wraps, however deep.
+/// Finds the TLS error in an error's chain of sources, at any depth.
 pub fn cause<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a rustls::Error> {
-    // An I/O error hides what it wraps from `source`.
+    // `io::Error::source` skips the error that it wraps, so unwrap that error explicitly.
     let wrapped = || cause(error.downcast_ref::<std::io::Error>()?.get_ref()?);
     error.downcast_ref().or_else(wrapped).or_else(|| cause(error.source()?))
 }
 
-/// What is wrong and, for certificates, what to do about it; as a sentence without a full stop.
+/// Describes a TLS error, with advice for certificate errors. The message has no final period.
 pub fn in_words(error: &rustls::Error) -> String {
     let rustls::Error::InvalidCertificate(bad) = error else { return error.to_string() };
     let says = match bad {
@@ -25,7 +25,7 @@ pub fn in_words(error: &rustls::Error) -> String {
         Bad::Other(other) if format!("{other:?}").contains("CaUsedAsEndEntity") => {
             t!(email.certificate_of_authority)
         }
-        // These name what they expected.
+        // The remaining errors already say what was expected.
         other => return other.to_string(),
     };
     says.to_owned()
@@ -43,7 +43,7 @@ mod tests {
     #[test]
     fn an_administrator_reads_what_to_do_about_a_certificate() {
         let says = |bad: Bad| {
-            // As connections give it: within an I/O error, and that within another one.
+            // Connections report a TLS error wrapped in two layers of I/O errors.
             let error = io::Error::other(io::Error::other(rustls::Error::InvalidCertificate(bad)));
             in_words(cause(&error).unwrap())
         };

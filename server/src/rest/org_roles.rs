@@ -1,4 +1,4 @@
-//! `/org-roles`.
+//! REST endpoints for org roles, under `/org-roles`.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -35,7 +35,7 @@ async fn list(
 
 /// Create an org role
 ///
-/// Needs `organization.manage`, and every permission that the role gives.
+/// Needs `organization.manage`, and every permission that the role grants.
 #[utoipa::path(post, path = "/org-roles", tag = "Org roles", params(IdempotencyHeader),
     responses((status = 201, description = "The org role", body = OrgRoleView)))]
 async fn create(

@@ -1,4 +1,4 @@
-//! `/organization`: the caller's own.
+//! REST endpoints for the caller's organization: `/organization` and `/message-settings`.
 
 use axum::extract::State;
 use governance::wire::directory::{MessageSettings, OrganizationBody, OrganizationView};
@@ -40,7 +40,7 @@ async fn update(
     Ok(Json(organization::update(&system, &caller, body).await?))
 }
 
-/// Show what emails and chat messages say
+/// Show the content settings for emails and chat messages
 #[utoipa::path(get, path = "/message-settings", tag = "Organization",
     responses((status = 200, description = "The settings", body = MessageSettings)))]
 async fn show_message_settings(
@@ -50,7 +50,7 @@ async fn show_message_settings(
     Ok(Json(message_settings::show(&system, &caller).await?))
 }
 
-/// Change what emails and chat messages say
+/// Change the content settings for emails and chat messages
 ///
 /// Needs `organization.manage`.
 #[utoipa::path(put, path = "/message-settings", tag = "Organization",

@@ -1,4 +1,4 @@
-//! `/approval-policies`.
+//! REST endpoints for policies and their versions, under `/approval-policies`.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -26,12 +26,12 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(archive))
 }
 
-/// Filters of the list.
+/// Query parameters for listing policies.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 struct Filter {
-    /// Show archived policies instead.
+    /// Lists archived policies instead of active ones.
     #[serde(default)]
     #[param(required = false)]
     archived: bool,
@@ -57,7 +57,8 @@ async fn list(
 
 /// Create a policy
 ///
-/// It protects nothing until you bind it. Name members, teams and org roles by id or name. Needs `policies.manage`.
+/// The policy is inactive until you bind it. Refer to members, teams and org roles by id or name. Needs
+/// `policies.manage`.
 #[utoipa::path(post, path = "/approval-policies", tag = "Approval policies", params(IdempotencyHeader),
     responses((status = 201, description = "The policy", body = PolicyView)))]
 async fn create(
@@ -97,7 +98,7 @@ async fn versions(
     Ok(Json(policies::versions(&system, &caller, id, &seek).await?))
 }
 
-/// Which part of the versions is wanted.
+/// Query parameters for paging through a policy's versions.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
@@ -111,9 +112,9 @@ struct Versions {
 
 /// Save a new version
 ///
-/// New requests get this version. Open requests keep theirs. With `baseVersion`, you never overwrite a version that
-/// someone else saved in the meantime (409). Needs `policies.manage`, and `requests.open` if the policy is bound.
-/// Policies can require approval for this change. Then it takes effect once it's approved.
+/// New requests use the new version, and open requests keep their current one. Send `baseVersion` to get 409 instead of
+/// overwriting a version that someone else saved in the meantime. Needs `policies.manage`, and `requests.open` if the
+/// policy is bound. If a policy requires approval for this change, the change takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/versions", tag = "Approval policies", responses(
     (status = 201, description = "The policy in its new version", body = PolicyView),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]
@@ -132,9 +133,9 @@ async fn save(
 
 /// Archive a policy
 ///
-/// This also ends its bindings. You can't bind it again. Open requests keep it. Needs `policies.manage`, and
-/// `requests.open` if the policy is bound. Policies can require approval for this change. Then it takes effect once
-/// it's approved.
+/// Archiving also ends the policy's bindings, and you can't bind it again. The policy still applies to open requests.
+/// Needs `policies.manage`, and `requests.open` if the policy is bound. If a policy requires approval for this change,
+/// the change takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/archival", tag = "Approval policies", params(ReasonQuery),
     responses(
         (status = 200, description = "Archived", body = Gated),

@@ -1,4 +1,4 @@
-//! `/policy-set`: all policies and bindings of the organization as one file.
+//! REST endpoints under `/policy-set`, which export, plan and apply all policies and bindings as one file.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -21,22 +21,23 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(export, apply)).routes(routes!(plan))
 }
 
-/// How a file is applied.
+/// Query parameters for applying a policy file.
 #[derive(Debug, Serialize, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 struct How {
-    /// Archive policies that aren't in the file. Without it, nothing is changed if there are any (409).
+    /// Archives policies that aren't in the file. Without `prune`, such policies cause a 409 and nothing changes.
     #[serde(default)]
     #[param(required = false)]
     prune: bool,
-    /// The `base` of a plan. If policies or bindings have changed since then, nothing is changed (409).
+    /// The `base` of a plan. If policies or bindings have changed since that plan, the response is 409 and nothing
+    /// changes.
     base: Option<Digest>,
-    /// The reason. Policies can require one.
+    /// The reason for the change. Policies can require one.
     #[serde(default, deserialize_with = "governance::machine_text::reason_in_query")]
     #[param(required = false)]
     reason: String,
-    /// To make a change that would lock people out, the `confirm` of the answer that said so (409).
+    /// Confirms a change that would lock people out. Pass the `confirm` value from the 409 response.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(value_type = Option<String>)]
     confirm: Option<Digest>,
@@ -44,8 +45,8 @@ struct How {
 
 /// Export policies and bindings
 ///
-/// In the format of policy files, with a stable order and without defaults. Members are named by email address,
-/// everything else by name.
+/// Returns a policy file with a stable order and without default values. The file refers to members by email address,
+/// and to everything else by name.
 #[utoipa::path(get, path = "/policy-set", tag = "Policy set",
     responses((status = 200, description = "All live policies and their bindings", body = PolicyFile)))]
 async fn export(
@@ -57,8 +58,8 @@ async fn export(
 
 /// Plan a policy file
 ///
-/// What applying it would change, and whether that makes protection weaker or stronger. Nothing is saved. Needs
-/// `policies.manage`.
+/// Shows the changes that applying the file would make, and whether they weaken or strengthen protection. Nothing is
+/// saved. Needs `policies.manage`.
 #[utoipa::path(post, path = "/policy-set/plan", tag = "Policy set",
     responses((status = 200, description = "The changes. Empty if nothing differs", body = Plan)))]
 async fn plan(
@@ -71,10 +72,10 @@ async fn plan(
 
 /// Apply a policy file
 ///
-/// Makes the organization equal to the file: creates and saves policies, archives those that aren't in the file, and
-/// replaces all bindings. All changes take effect together, or none. Needs `policies.manage`, and `requests.open` if
-/// bindings or bound policies change. If policies require approval for a change, all changes wait for approval in one
-/// request.
+/// Updates the organization to match the file: creates and updates policies, archives policies that aren't in the file,
+/// and replaces all bindings. Either all changes take effect, or none do. Needs `policies.manage`, and `requests.open`
+/// if bindings or bound policies change. If policies require approval for a change, all changes wait for approval in
+/// one request.
 #[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(How, IdempotencyHeader), responses(
     (status = 200, description = "Policies and bindings match the file", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

@@ -1,4 +1,4 @@
-//! `/projects`.
+//! REST endpoints for projects, under `/projects`.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -78,9 +78,9 @@ async fn update(
 
 /// Delete a project
 ///
-/// This also deletes its environments, and ends all bindings to them. Policies can require approval for this. Needs
-/// `resources.manage` and `requests.open`, and `policies.manage` if policies are bound to the project or its
-/// environments.
+/// Also deletes the project's environments, and ends all bindings to them. Policies can require approval for the
+/// deletion. Needs `resources.manage` and `requests.open`, and `policies.manage` if policies are bound to the project
+/// or its environments.
 #[utoipa::path(delete, path = "/projects/{id}", tag = "Projects", params(ReasonQuery), responses(
     (status = 200, description = "Deleted", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

@@ -1,36 +1,37 @@
-//! The reason for a change that passes the gate, where it does not stand among other fields.
+//! Request bodies and query parameters that carry the reason for a change that can require approval. Endpoints use them
+//! if they have no other input.
 
 use governance::payload::Digest;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-/// In the body; a body without it, or no body, gives no reason.
+/// The reason for a change. Both the field and the body are optional.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ReasonBody {
-    /// The reason. Policies can require one.
+    /// The reason for the change. Policies can require one.
     #[serde(deserialize_with = "governance::machine_text::reason")]
     pub reason: String,
 }
 
-/// In the body of a change that can lock somebody out, with what was confirmed.
+/// The reason for a restore, and a confirmation in case the restore would lock people out.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct RestoreBody {
-    /// The reason. Policies can require one.
+    /// The reason for the change. Policies can require one.
     #[serde(deserialize_with = "governance::machine_text::reason")]
     pub reason: String,
-    /// To make a change that would lock people out, the `confirm` of the answer that said so (409).
+    /// Confirms a change that would lock people out. Pass the `confirm` value from the 409 response.
     #[schema(value_type = Option<String>)]
     pub confirm: Option<Digest>,
 }
 
-/// In the query, for `DELETE`.
+/// The reason as a query parameter, for endpoints without a body, such as `DELETE`.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct ReasonQuery {
-    /// The reason. Policies can require one.
+    /// The reason for the change. Policies can require one.
     #[serde(default, deserialize_with = "governance::machine_text::reason_in_query")]
     #[param(required = false)]
     pub reason: String,

@@ -1,4 +1,4 @@
-//! `/replays`, and `/approval-policies/{id}/replay`.
+//! REST endpoints that replay recent requests against a policy: `/replays` and `/approval-policies/{id}/replay`.
 
 use axum::extract::State;
 use governance::ids::TemplateId;
@@ -33,7 +33,8 @@ async fn of_policy(
 
 /// Replay a new policy
 ///
-/// As if it had been enforced at these places, or everywhere in its scope. Nothing is saved. Needs `policies.manage`.
+/// Shows how a draft policy would have affected recent requests if it had been enforced on the given resources, or
+/// everywhere in its scope. Nothing is saved. Needs `policies.manage`.
 #[utoipa::path(post, path = "/replays", tag = "Simulations",
     responses((status = 200, description = "The differences", body = ReplayView)))]
 async fn of_draft(

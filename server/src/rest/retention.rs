@@ -1,4 +1,4 @@
-//! `/retention`: how long the caller's organization keeps payloads.
+//! REST endpoints under `/retention`, for how long the caller's organization keeps payloads.
 
 use axum::extract::State;
 use governance::wire::privacy::Retention;
@@ -26,7 +26,8 @@ async fn retention(
 
 /// Change how long payloads are kept
 ///
-/// Payloads of finished requests are removed after this time, for good. Their digests stay. Needs `organization.manage`.
+/// Payloads of finished requests are permanently deleted after this time. Their digests are kept. Needs
+/// `organization.manage`.
 #[utoipa::path(put, path = "/retention", tag = "Organization",
     responses((status = 200, description = "The changed retention", body = Retention)))]
 async fn change(

@@ -1,5 +1,8 @@
-//! `/service-accounts`: who pipelines act as. And `/code-host-names`: by which names pipelines know you.
-//! And `/code-host-ids`: the ids behind the names in ID tokens.
+//! REST endpoints for pipeline identities:
+//!
+//! - `/service-accounts`: the accounts that pipelines act as
+//! - `/code-host-names`: the caller's usernames at GitHub and GitLab
+//! - `/code-host-ids`: the ids that are pinned to the names in ID tokens
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -49,8 +52,8 @@ async fn list(
 
 /// Create a service account
 ///
-/// Pipelines act as it, so they go on when a person leaves. It never approves. Needs `members.manage` and `tokens.manage`,
-/// and the permissions that its scopes stand for.
+/// Pipelines act as a service account, so they keep working when a person leaves. A service account never approves.
+/// Needs `members.manage` and `tokens.manage`, and the permissions that correspond to the account's scopes.
 #[utoipa::path(post, path = "/service-accounts", tag = "Service accounts", params(IdempotencyHeader),
     responses((status = 201, description = "The service account", body = ServiceAccountView)))]
 async fn create(
@@ -79,8 +82,8 @@ async fn show(
 
 /// Change a service account
 ///
-/// Its API tokens get the new scopes. While it's inactive, they don't work. Needs `members.manage` and `tokens.manage`, and
-/// the permissions that new scopes stand for.
+/// The account's API tokens get the new scopes. The tokens don't work while the account is inactive. Needs
+/// `members.manage` and `tokens.manage`, and the permissions that correspond to any new scopes.
 #[utoipa::path(put, path = "/service-accounts/{id}", tag = "Service accounts",
     responses((status = 200, description = "The changed service account", body = ServiceAccountView)))]
 async fn change(
@@ -92,14 +95,14 @@ async fn change(
     Ok(Json(service_accounts::change(&system, &caller, id, &body).await?))
 }
 
-/// Issue a token of a service account
+/// Issue a token for a service account
 ///
-/// It has the scopes of the service account. The answer has its secret, which is shown only once. To rotate or revoke
-/// it, use `/tokens/{id}`. Needs `members.manage` and `tokens.manage`, and the permissions that the service account's
-/// scopes stand for.
+/// The token has the service account's scopes. The response includes its secret, which is shown only once. To rotate or
+/// revoke the token, use `/tokens/{id}`. Needs `members.manage` and `tokens.manage`, and the permissions that
+/// correspond to the account's scopes.
 ///
-/// If you repeat the call with the same `Idempotency-Key`, no second token is created. The answer is 409 with the id of
-/// the first, because its secret can't be shown again.
+/// If you repeat the call with the same `Idempotency-Key`, no second token is created. The response is 409 with the id
+/// of the first token, because its secret can't be shown again.
 #[utoipa::path(post, path = "/service-accounts/{id}/tokens", tag = "Service accounts", params(IdempotencyHeader), responses(
     (status = 201, description = "The token and its secret", body = TokenIssued),
     (status = 409, description = "An earlier call with this Idempotency-Key issued a token. Its id is in `detail`",
@@ -118,9 +121,9 @@ async fn issue(
 
 /// Trust a pipeline
 ///
-/// Its jobs get an API token of the service account with `POST /session/pipeline`, so you store no secret. To end that,
-/// revoke the token. Needs `members.manage` and `tokens.manage`, and the permissions that the service account's scopes
-/// stand for.
+/// The pipeline's jobs get an API token for the service account from `POST /session/pipeline`, so you don't store a
+/// secret. To stop trusting the pipeline, revoke the token. Needs `members.manage` and `tokens.manage`, and the
+/// permissions that correspond to the account's scopes.
 #[utoipa::path(post, path = "/service-accounts/{id}/pipelines", tag = "Service accounts", params(IdempotencyHeader),
     responses((status = 201, description = "The token, without a secret", body = TokenView)))]
 async fn trust(
@@ -135,10 +138,10 @@ async fn trust(
     Ok(created(&format!("/tokens/{}", token.id), token))
 }
 
-/// List the ids of names at GitHub and GitLab
+/// List the ids pinned to GitHub and GitLab names
 ///
-/// The owner of a repository and the starter of a job keep the ids from their first ID token. Owners come first, each kind
-/// sorted by name. Needs `members.manage` and `tokens.manage`.
+/// The names of repository owners and of users who start jobs are pinned to the id in their first ID token. Owners come
+/// first, and each kind is sorted by name. Needs `members.manage` and `tokens.manage`.
 #[utoipa::path(get, path = "/code-host-ids", tag = "Service accounts", params(Paging),
     responses((status = 200, description = "One page of ids", body = Page<CodeHostIdView>)))]
 async fn list_ids(
@@ -149,10 +152,10 @@ async fn list_ids(
     paging.cut(code_host_ids::list(&system, &caller).await?, |stored| stored.id)
 }
 
-/// Reset the id of a name
+/// Reset the id pinned to a name
 ///
-/// The next job under this name sets its id anew. Do this only if you know who has the name now. Needs `members.manage` and
-/// `tokens.manage`.
+/// The next job under this name pins a new id. Reset the id only if you know who owns the name now. Needs
+/// `members.manage` and `tokens.manage`.
 #[utoipa::path(delete, path = "/code-host-ids/{id}", tag = "Service accounts",
     responses((status = 204, description = "Reset")))]
 async fn reset_id(
@@ -164,9 +167,10 @@ async fn reset_id(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Show your names at GitHub and GitLab
+/// Show your GitHub and GitLab usernames
 ///
-/// If a job that you started opens a request, you count as the requester. API tokens can't do this.
+/// If a job started under one of these names opens a request, you count as the requester. API tokens can't use this
+/// endpoint.
 #[utoipa::path(get, path = "/code-host-names", tag = "Session",
     responses((status = 200, description = "Your names", body = CodeHostNames)))]
 async fn names(
@@ -176,9 +180,9 @@ async fn names(
     Ok(Json(code_hosts::show(&system, &caller).await?))
 }
 
-/// Set your names at GitHub and GitLab
+/// Set your GitHub and GitLab usernames
 ///
-/// Names that you leave out are removed. API tokens can't do this.
+/// Names that you leave out are removed. API tokens can't use this endpoint.
 #[utoipa::path(put, path = "/code-host-names", tag = "Session",
     responses((status = 200, description = "Your names", body = CodeHostNames)))]
 async fn set_names(

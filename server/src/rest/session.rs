@@ -1,4 +1,5 @@
-//! `/session`: signing in with a cookie instead of a token, and who one is.
+//! REST endpoints under `/session`: cookie login and logout, step-up confirmation, tokens for pipeline jobs, and the
+//! caller's identity.
 
 use app::session::{Given, Visit};
 use axum::extract::State;
@@ -30,28 +31,28 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
         .routes(routes!(sign_in_job))
 }
 
-/// Who wants to sign in.
+/// The credentials for logging in.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 struct Credentials {
     email: String,
     #[schema(format = Password)]
     password: String,
-    /// The organization, by slug or id. Defaults to your first one by name.
+    /// The organization, by slug or id. Defaults to the first of your organizations, sorted by name.
     organization: Option<String>,
     /// A code from your authenticator app, or a recovery code. Required if you have a second factor.
     code: Option<String>,
 }
 
-/// `POST /session/confirmation`.
+/// The second-factor code that confirms your identity.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 struct ConfirmationBody {
-    /// The newest code that your authenticator app shows.
+    /// The current code from your authenticator app.
     code: String,
 }
 
-/// How long your confirmation counts.
+/// The time until which your confirmation is valid.
 #[derive(Serialize, ToSchema)]
 struct ConfirmationView {
     #[schema(value_type = String, format = DateTime)]
@@ -65,15 +66,14 @@ pub(super) struct Session {
     organization: OrganizationRef,
     /// The permissions of your org roles.
     permissions: Vec<Permission>,
-    /// The scopes of the API token. Absent if you're logged in.
+    /// The scopes of the API token. Absent if you use a session cookie.
     #[serde(skip_serializing_if = "Option::is_none")]
     scopes: Option<Vec<TokenScope>>,
 }
 
 impl Session {
-    /// The session of a caller.
     pub(super) async fn of(system: &System, caller: &Caller) -> Result<Self, Error> {
-        // Whoever belongs to an organization may know its name, also by a token that may read nothing.
+        // Any member can see the organization's name, even with a token that has no read scope.
         let owner = Caller { token: None, ..caller.clone() };
         let organization = directory::organization::show(system, &owner).await?;
         Ok(Self {
@@ -91,8 +91,8 @@ impl Session {
 
 /// Log in
 ///
-/// Sets the session cookie. Attempts are limited for each account and each address. If you have a second factor, the answer
-/// is 403 until you also send a `code`.
+/// Sets the session cookie. Attempts are limited per account and per IP address. If you have a second factor, the
+/// response is 403 until you also send a `code`.
 #[utoipa::path(post, path = "/session", tag = "Session", security(()),
     responses((status = 201, description = "Your user", body = Session)))]
 async fn sign_in(
@@ -113,7 +113,7 @@ async fn sign_in(
     Ok(created("/session", Session::of(&system, &visit.caller().await?).await?))
 }
 
-/// Takes the second step, where someone who just logged in has to.
+/// Verifies the second-factor `code` if the login that just started requires one.
 pub(super) async fn finish(visit: &Visit, code: Option<&str>) -> Result<(), Error> {
     if visit.second_step().await?.is_none() {
         return Ok(());
@@ -122,10 +122,10 @@ pub(super) async fn finish(visit: &Visit, code: Option<&str>) -> Result<(), Erro
     visit.finish_second_step(Given { code, passkey: "" }).await
 }
 
-/// Confirm that it's you
+/// Confirm your identity
 ///
-/// Some policies require it of approvers, and your organization can require it to start break-glass. It counts for 5 minutes.
-/// API tokens can't do this.
+/// Some policies require approvers to confirm their identity, and your organization can require it to start
+/// break-glass. A confirmation is valid for 5 minutes. API tokens can't use this endpoint.
 #[utoipa::path(post, path = "/session/confirmation", tag = "Session",
     responses((status = 200, description = "Confirmed", body = ConfirmationView)))]
 async fn confirm(
@@ -140,10 +140,11 @@ async fn confirm(
 
 /// Get an API token for a job
 ///
-/// For a job at GitHub Actions or GitLab that presents its ID token, if a service account trusts its repository, branch and
-/// environment. The ID token must be for this server's URL as the audience, and works once. The API token lasts an hour, or
-/// as long as the ID token if that's longer. For requests that it opens, the member who started the job counts as the
-/// requester. After many refused attempts from one address, further refusals are 429.
+/// Exchanges the ID token of a GitHub Actions or GitLab job for an API token. A service account must trust the job's
+/// repository, branch and environment. The ID token must have this server's URL as its audience, and works once. The
+/// API token lasts an hour, or as long as the ID token if that's longer. For requests opened with the API token, the
+/// member who started the job counts as the requester. After many failed attempts from one IP address, further failures
+/// return 429.
 #[utoipa::path(post, path = "/session/pipeline", tag = "Session", security(()),
     responses((status = 201, description = "The API token", body = PipelineSession)))]
 async fn sign_in_job(
@@ -159,7 +160,8 @@ async fn sign_in_job(
             Wanted { organization: body.organization.as_deref(), service_account: body.service_account.as_deref() };
         Ok::<_, Problem>(job::sign_in(&system, &claims, until, wanted).await?)
     };
-    // Only failures count: many genuine jobs can share an address, also with one that fails in a loop.
+    // Only failures count toward the rate limit, because valid jobs can share an IP address with a job that keeps
+    // failing.
     match exchanged.await {
         Ok(session) => Ok(created("/session", session)),
         Err(problem) => Err(job::attempt(&system, visit.address()).map_or_else(Problem::from, |()| problem)),

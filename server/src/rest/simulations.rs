@@ -1,4 +1,4 @@
-//! `/simulations`.
+//! The REST endpoint that simulates a request, at `/simulations`.
 
 use axum::Extension;
 use axum::extract::State;
@@ -18,9 +18,10 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Simulate a request
 ///
-/// See what would happen if a member requested an action, after these reviews: whether each policy applies and why, who
-/// can approve, the result, and the fewest people who could complete it. The same code decides about real requests.
-/// Nothing is saved. Needs `requests.open` or `policies.manage`. API tokens also need the scope `requests.read`.
+/// See what would happen if a member requested an action and got the given reviews: whether each policy applies and
+/// why, who can approve, the result, and the fewest people who could complete the request. Real requests are evaluated
+/// by the same code. Nothing is saved. Needs `requests.open` or `policies.manage`. API tokens also need the scope
+/// `requests.read`.
 #[utoipa::path(post, path = "/simulations", tag = "Simulations",
     responses((status = 200, description = "The result", body = SimulationView)))]
 async fn simulate(

@@ -1,4 +1,5 @@
-//! `/single-sign-on`: who can join by themselves, what the groups of providers give, and tokens for SCIM.
+//! REST endpoints under `/single-sign-on`: rules for joining without an invitation, mappings from provider groups to
+//! teams and org roles, and SCIM tokens.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -19,7 +20,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(show, update)).routes(routes!(connect, disconnect))
 }
 
-/// Show the rules
+/// Show the single sign-on rules
 ///
 /// Needs `organization.manage`.
 #[utoipa::path(get, path = "/single-sign-on", tag = "Single sign-on",
@@ -28,10 +29,11 @@ async fn show(State(system): State<System>, Authenticated(caller): Authenticated
     Ok(Json(rules::show(&system, &caller).await?))
 }
 
-/// Replace the rules
+/// Replace the single sign-on rules
 ///
-/// Changes the teams and org roles of everyone whose groups are known, so the first answer can be 409 with whom it moves.
-/// Needs `organization.manage` and `members.manage`, and every permission that the org roles give.
+/// Updates the teams and org roles of every member whose provider groups are known. The first response can be a 409
+/// that lists the affected members for you to confirm. Needs `organization.manage` and `members.manage`, and every
+/// permission that the org roles grant.
 #[utoipa::path(put, path = "/single-sign-on", tag = "Single sign-on", params(Confirm),
     responses((status = 200, description = "The providers and the rules", body = SignOnView)))]
 async fn update(
@@ -45,8 +47,8 @@ async fn update(
 
 /// Create a SCIM token
 ///
-/// With it, a provider manages your members at `/scim/v2`. The provider's earlier token stops working. Needs
-/// `organization.manage` and the session of an owner. API tokens can't do this.
+/// A provider uses the token to manage your members at `/scim/v2`. The provider's previous token stops working. Needs
+/// `organization.manage`, and you must be logged in as an owner. API tokens can't use this endpoint.
 #[utoipa::path(post, path = "/single-sign-on/scim", tag = "Single sign-on",
     responses((status = 200, description = "The token, shown only now", body = ScimToken)))]
 async fn connect(
@@ -57,18 +59,19 @@ async fn connect(
     Ok(Json(scim::connect(&system, &caller, &body, None).await?))
 }
 
+/// Query parameters that select a provider.
 #[derive(Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 struct WhichProvider {
-    /// The provider's name or issuer. Can be left out if there is only one.
+    /// The provider's name or issuer. Optional if there is only one provider.
     provider: Option<String>,
 }
 
 /// Turn off SCIM
 ///
-/// The provider's token stops working, and members stay as they are. Needs `organization.manage` and the session of an
-/// owner. API tokens can't do this.
+/// The provider's token stops working, and members are unchanged. Needs `organization.manage`, and you must be logged
+/// in as an owner. API tokens can't use this endpoint.
 #[utoipa::path(delete, path = "/single-sign-on/scim", tag = "Single sign-on", params(WhichProvider),
     responses((status = 204, description = "SCIM is off"),
     (status = 404, description = "SCIM isn't on for this provider", body = Details, content_type = "application/problem+json")))]

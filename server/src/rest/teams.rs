@@ -1,4 +1,4 @@
-//! `/teams`.
+//! REST endpoints for teams, under `/teams`.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -35,7 +35,7 @@ async fn list(
 
 /// Create a team
 ///
-/// Name members by id, email address or name. Needs `members.manage`.
+/// Refer to members by id, email address or name. Needs `members.manage`.
 #[utoipa::path(post, path = "/teams", tag = "Teams", params(IdempotencyHeader),
     responses((status = 201, description = "The team", body = TeamView)))]
 async fn create(
@@ -62,7 +62,7 @@ async fn show(
 
 /// Change a team
 ///
-/// Replaces its name and its list of members. Needs `members.manage`.
+/// Replaces the team's name and its list of members. Needs `members.manage`.
 #[utoipa::path(put, path = "/teams/{id}", tag = "Teams", params(Confirm),
     responses((status = 200, description = "The changed team", body = TeamView)))]
 async fn update(
@@ -77,8 +77,8 @@ async fn update(
 
 /// Delete a team
 ///
-/// If a policy requires the team, no one can approve its requests anymore, and the policy says so. Needs
-/// `members.manage`.
+/// If a policy requires the team, no one can approve that policy's requests anymore, and the policy shows a warning.
+/// Needs `members.manage`.
 #[utoipa::path(delete, path = "/teams/{id}", tag = "Teams", params(Confirm),
     responses((status = 204, description = "Deleted")))]
 async fn delete(

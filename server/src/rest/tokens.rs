@@ -1,4 +1,4 @@
-//! `/tokens`: API tokens for pipelines.
+//! REST endpoints for API tokens, under `/tokens`.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -21,7 +21,7 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// List tokens
 ///
-/// Without their secrets. Needs `tokens.manage`.
+/// Secrets aren't included. Needs `tokens.manage`.
 #[utoipa::path(get, path = "/tokens", tag = "Tokens", params(Paging),
     responses((status = 200, description = "One page of tokens", body = Page<TokenView>)))]
 async fn list(
@@ -34,11 +34,11 @@ async fn list(
 
 /// Issue a token
 ///
-/// It acts for you within its scopes, and can't review requests. The answer has its secret, which is shown only once. A
-/// token can't issue a token with more scopes than its own. Needs `tokens.manage`.
+/// The token acts for you within its scopes, and can't review requests. The response includes its secret, which is
+/// shown only once. A token can't issue a token with more scopes than its own. Needs `tokens.manage`.
 ///
-/// If you repeat the call with the same `Idempotency-Key`, no second token is created. The answer is 409 with the id of
-/// the first, because its secret can't be shown again. Revoke it and issue another.
+/// If you repeat the call with the same `Idempotency-Key`, no second token is created. The response is 409 with the id
+/// of the first token, because its secret can't be shown again. Revoke that token and issue another.
 #[utoipa::path(post, path = "/tokens", tag = "Tokens", params(IdempotencyHeader), responses(
     (status = 201, description = "The token and its secret", body = TokenIssued),
     (status = 409, description = "An earlier call with this Idempotency-Key issued a token. Its id is in `detail`",
@@ -56,12 +56,12 @@ async fn issue(
 
 /// Rotate a token's secret
 ///
-/// For a while, the previous secret stays valid, so that you can update your pipelines. The body is optional. Needs
-/// `tokens.manage`. Only its owner can rotate a member's token. A service account's token also needs `members.manage`,
-/// and the permissions that its scopes stand for.
+/// The previous secret stays valid for a grace period, so you can update your pipelines. The body is optional. Needs
+/// `tokens.manage`. A member's token can only be rotated by that member. A service account's token also needs
+/// `members.manage`, and the permissions that correspond to its scopes.
 ///
-/// If you repeat the call with the same `Idempotency-Key`, the secret isn't rotated again. The answer is 409, because
-/// it can't be shown again.
+/// If you repeat the call with the same `Idempotency-Key`, the secret isn't rotated again. The response is 409, because
+/// the secret can't be shown again.
 #[utoipa::path(post, path = "/tokens/{id}/secret", tag = "Tokens", params(IdempotencyHeader),
     request_body = RotateTokenBody, responses(
     (status = 200, description = "The token and its new secret, shown only now", body = TokenIssued),
@@ -80,7 +80,7 @@ async fn rotate(
 
 /// Revoke a token
 ///
-/// It stops working immediately. Needs `tokens.manage`.
+/// The token stops working immediately. Needs `tokens.manage`.
 #[utoipa::path(delete, path = "/tokens/{id}", tag = "Tokens",
     responses((status = 204, description = "Revoked")))]
 async fn revoke(

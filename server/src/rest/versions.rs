@@ -1,5 +1,4 @@
-//! The versions of a policy beside each other, going back to one, and what is wrong with all policies
-//! together.
+//! REST endpoints to show, compare and restore policy versions, and to analyze all policies for problems.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -32,14 +31,14 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// Problems with policies.
 #[derive(Debug, Serialize, ToSchema)]
 struct Findings {
-    /// In the order of the policies' names.
+    /// The findings, sorted by policy name.
     findings: Vec<PolicyFinding>,
 }
 
 /// Find policies that have no effect
 ///
-/// Such as policies that never apply, duplicate another one, aren't bound, or name an environment that doesn't exist.
-/// Checked for every hour, target and action, with today's members.
+/// Examples are policies that never apply, duplicate another one, aren't bound, or name an environment that doesn't
+/// exist. The analysis covers every hour, target and action, and uses the current members.
 #[utoipa::path(get, path = "/approval-policies/analysis", tag = "Approval policies",
     responses((status = 200, description = "The findings, each with advice", body = Findings)))]
 async fn findings(
@@ -63,8 +62,8 @@ async fn version(
 
 /// Restore a version of a policy
 ///
-/// Saves its content as a new version. The body is optional. Needs `policies.manage`, and `requests.open` if the policy
-/// is bound. Policies can require approval for this change. Then it takes effect once it's approved.
+/// Saves the version's content as a new version. The body is optional. Needs `policies.manage`, and `requests.open` if
+/// the policy is bound. If a policy requires approval for this change, the change takes effect once it's approved.
 #[utoipa::path(post, path = "/approval-policies/{id}/versions/{version}/restoration", tag = "Approval policies",
     params(("version" = u32, Path, description = "The number of the version to restore.")),
     request_body = RestoreBody, responses(
@@ -83,7 +82,7 @@ async fn restore(
     }
 }
 
-/// Which versions are compared.
+/// Query parameters that select the two versions to compare.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
@@ -96,7 +95,8 @@ struct Pair {
 
 /// Compare two versions of a policy
 ///
-/// Which fields differ, and whether the new version is weaker or stronger where the policy is bound, with an example.
+/// Shows which fields differ, and whether the new version is weaker or stronger for the resources that the policy is
+/// bound to, with an example.
 #[utoipa::path(get, path = "/approval-policies/{id}/comparison", tag = "Approval policies", params(Pair),
     responses((status = 200, description = "The differences", body = ComparisonView)))]
 async fn compare(

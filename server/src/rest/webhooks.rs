@@ -1,4 +1,4 @@
-//! `/webhooks` and `/webhook-deliveries`: where events are sent, and what became of each.
+//! REST endpoints for webhooks and their deliveries, under `/webhooks` and `/webhook-deliveries`.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -47,13 +47,14 @@ async fn list(
 
 /// Create a webhook
 ///
-/// Events are sent as CloudEvents, signed as in Standard Webhooks. `cdevents` chooses the format of approvals. The
-/// answer has the secret, which is shown only once. With the format `slack`, events are unsigned messages for Slack,
-/// Mattermost or Rocket.Chat. Then the address is the secret, and only its host is shown later. Private addresses are
-/// refused, unless the server's configuration allows them. Needs `organization.manage`.
+/// Events are sent as CloudEvents, and signed according to Standard Webhooks. `cdevents` selects the CDEvents version
+/// of approval events. The response includes the secret, which is shown only once. With the format `slack`, events are
+/// unsigned messages for Slack, Mattermost or Rocket.Chat. In that case the URL is the secret, and only its host is
+/// shown later. Private network addresses are rejected, unless the server's configuration allows them. Needs
+/// `organization.manage`.
 ///
-/// If you repeat the call with the same `Idempotency-Key`, no second webhook is created. The answer is 409 with the id
-/// of the first, because its secret can't be shown again.
+/// If you repeat the call with the same `Idempotency-Key`, no second webhook is created. The response is 409 with the
+/// id of the first webhook, because its secret can't be shown again.
 #[utoipa::path(post, path = "/webhooks", tag = "Webhooks", params(IdempotencyHeader), responses(
     (status = 201, description = "The webhook and its secret", body = WebhookCreated),
     (status = 409, description = "An earlier call with this Idempotency-Key created a webhook. Its id is in `detail`",
@@ -99,7 +100,7 @@ async fn change(
 
 /// Delete a webhook
 ///
-/// This also deletes its deliveries, including those that are waiting. Needs `organization.manage`.
+/// Also deletes the webhook's deliveries, including waiting ones. Needs `organization.manage`.
 #[utoipa::path(delete, path = "/webhooks/{id}", tag = "Webhooks",
     responses((status = 204, description = "Deleted")))]
 async fn delete(
@@ -113,8 +114,8 @@ async fn delete(
 
 /// Rotate a webhook's secret
 ///
-/// For a while, deliveries are signed with both the new and the previous secret, so that you can update the receiver.
-/// The body is optional. Needs `organization.manage`.
+/// During a grace period, deliveries are signed with both the new and the previous secret, so you can update the
+/// receiver. The body is optional. Needs `organization.manage`.
 #[utoipa::path(post, path = "/webhooks/{id}/secret", tag = "Webhooks", request_body = RotateBody,
     responses((status = 200, description = "The new secret, shown only now", body = SecretRotated),
     (status = 409, description = "A Slack webhook has no secret", body = Details, content_type = "application/problem+json")))]
@@ -129,7 +130,7 @@ async fn rotate(
 
 /// Send a test event
 ///
-/// Its delivery shows the result. Needs `organization.manage`.
+/// Check the returned delivery for the result. Needs `organization.manage`.
 #[utoipa::path(post, path = "/webhooks/{id}/test", tag = "Webhooks", responses(
     (status = 202, description = "The delivery", body = DeliveryView),
     (status = 409, description = "The webhook is disabled", body = Details, content_type = "application/problem+json")))]
@@ -141,7 +142,7 @@ async fn test(
     Ok((StatusCode::ACCEPTED, Json(webhooks::test(&system, &caller, id).await?)))
 }
 
-/// Filters of the deliveries.
+/// Query parameters for listing a webhook's deliveries.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
@@ -187,7 +188,7 @@ async fn retry_dead(
 
 /// Show a delivery
 ///
-/// With its content and every attempt. Needs `organization.manage`.
+/// Includes the delivery's content and every attempt. Needs `organization.manage`.
 #[utoipa::path(get, path = "/webhook-deliveries/{id}", tag = "Webhooks",
     responses((status = 200, description = "The delivery", body = DeliveryDetail)))]
 async fn show_delivery(
@@ -200,7 +201,7 @@ async fn show_delivery(
 
 /// Retry a delivery
 ///
-/// Sends it again with the same `webhook-id` and body. A delivery that is already waiting stays as it is. Needs
+/// Sends the delivery again with the same `webhook-id` and body. A delivery that is already waiting is unchanged. Needs
 /// `organization.manage`.
 #[utoipa::path(post, path = "/webhook-deliveries/{id}/retry", tag = "Webhooks", responses(
     (status = 202, description = "The delivery", body = DeliveryView),

@@ -1,4 +1,4 @@
-//! What a provider can find out about this server.
+//! SCIM discovery endpoints, which describe the supported features, resource types and schemas.
 
 use axum::Router;
 use axum::extract::Path;
@@ -18,7 +18,7 @@ pub fn routes() -> Router<AppState> {
         .merge(listed("/Schemas", t!(scim.schema), schema))
 }
 
-/// The routes for all of one kind of description, and for each by its id.
+/// Builds the routes that list the user and group descriptions at `path`, and return one of them by id.
 fn listed(path: &str, what: &'static str, describe: fn(&Schema, &str) -> Value) -> Router<AppState> {
     let both = move |call: &Call| [describe(&USER, &call.base), describe(&GROUP, &call.base)];
     let all = move |call: Call| async move { Answer::list(&both(&call), 2, 1) };

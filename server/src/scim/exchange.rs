@@ -1,4 +1,4 @@
-//! What comes with every call, and how it's answered.
+//! Extractors and response types for the SCIM endpoints.
 
 use axum::Json;
 use axum::extract::{FromRequest, FromRequestParts, Request};
@@ -14,22 +14,20 @@ use crate::body::{Unread, whole};
 use crate::rest::problem::Problem;
 use crate::state::AppState;
 
-/// Enough for a group of 50,000 people.
+/// Large enough for a group of 50,000 members.
 const LARGEST_BODY: usize = 8 * 1024 * 1024;
 
-/// A JSON object.
 pub type Object = Map<String, Value>;
 
-/// The value of a name in any case. `null` is none.
+/// Looks up a key case-insensitively. A `null` value counts as missing.
 pub fn named<'a>(object: &'a Object, name: &str) -> Option<&'a Value> {
     object.iter().find(|(key, value)| key.eq_ignore_ascii_case(name) && !value.is_null()).map(|(_, value)| value)
 }
 
-/// A call of a provider that has a token.
+/// The context of a SCIM request. Extracting it authenticates the provider's token.
 pub struct Call {
     pub system: System,
     pub client: Client,
-    /// The base URL.
     pub base: String,
 }
 
@@ -43,7 +41,7 @@ impl FromRequestParts<AppState> for Call {
     }
 }
 
-/// The body of a call, whatever media type it names.
+/// A request body, parsed as a JSON object regardless of its `Content-Type`.
 pub struct Body(pub Object);
 
 impl<S: Send + Sync> FromRequest<S> for Body {
@@ -59,11 +57,12 @@ impl<S: Send + Sync> FromRequest<S> for Body {
     }
 }
 
-/// The body of an answer.
+/// A response body, sent as `application/scim+json`.
 pub struct Answer(pub Value);
 
 impl Answer {
-    /// Some of `total` resources, beginning with number `start`.
+    /// Builds a list response with one page out of `total` resources. `start` is the 1-based index of the page's first
+    /// resource.
     pub fn list(resources: &[Value], total: usize, start: usize) -> Self {
         Self(json!({
             "schemas": ["urn:ietf:params:scim:api:messages:2.0:ListResponse"],
@@ -81,7 +80,7 @@ impl IntoResponse for Answer {
     }
 }
 
-/// An error as SCIM has it. Providers show its detail to their administrators.
+/// A SCIM error response. Providers show its `detail` to their administrators.
 #[derive(Debug)]
 pub struct Failure {
     status: StatusCode,
@@ -94,7 +93,7 @@ impl Failure {
         Self { status, scim_type: None, detail: detail.into() }
     }
 
-    /// Bad input, of a type that the standard names.
+    /// Creates a 400 error with one of the standard's `scimType` values.
     pub fn bad(scim_type: &'static str, detail: impl Into<String>) -> Self {
         Self { scim_type: Some(scim_type), ..Self::new(StatusCode::BAD_REQUEST, detail) }
     }

@@ -1,4 +1,5 @@
-//! Filters, such as `userName eq "ana"`, and the paths in them and in patches, such as `emails[type eq "work"].value`.
+//! Parses and evaluates SCIM filters, such as `userName eq "ana"`, and attribute paths, such as `emails[type eq
+//! "work"].value`.
 
 use std::cmp::Ordering;
 
@@ -8,10 +9,10 @@ use serde_json::Value;
 
 use super::schema::{Attribute, Kind, Schema, items};
 
-/// How many terms a filter can have. That also limits how deep they nest.
+/// The maximum number of terms in a filter, which also limits the nesting depth.
 const MOST_TERMS: usize = 100;
 
-/// A value is compared with every resource, so its length multiplies the work.
+/// The maximum length of a filter. Its values are compared with every resource, so long values multiply the work.
 const MAX_BYTES: usize = 16 * 1024;
 
 #[derive(Clone, Debug)]
@@ -21,36 +22,39 @@ pub enum Filter {
     Not(Box<Filter>),
     Present(Path),
     Compare(Path, Operator, Value),
-    /// About an attribute that isn't kept.
+    /// A term on an attribute that Countersign doesn't store. The term never matches.
     Never,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operator {
+    /// Matches values with this ordering: `eq`, `gt` or `lt`.
     Is(Ordering),
+    /// Matches values with any other ordering: `ne`, `le` or `ge`.
     IsNot(Ordering),
     Contains,
     StartsWith,
     EndsWith,
 }
 
-/// An attribute, perhaps only some of its items, perhaps only a part of each.
+/// A path to an attribute, optionally narrowed to the items that match a filter, and to one sub-attribute.
 #[derive(Clone, Debug)]
 pub struct Path {
     pub attribute: &'static Attribute,
     pub filter: Option<Box<Filter>>,
+    /// The sub-attribute, such as `value` in `emails.value`.
     pub part: Option<&'static Attribute>,
 }
 
 impl Path {
-    /// Reads a path. `None` for an attribute that isn't kept.
+    /// Parses a path. Returns `None` if Countersign doesn't store the attribute.
     pub fn parse(text: &str, schema: &Schema) -> Result<Option<Self>, String> {
         let mut parser = Parser::new(text)?;
         let path = parser.path(Scope::Resource(schema))?;
         parser.end(path)
     }
 
-    /// Whether an item of its attribute is meant.
+    /// Returns whether a list item matches the path's filter. Without a filter, every item matches.
     pub fn selects(&self, item: &Value) -> bool {
         self.filter.as_ref().is_none_or(|filter| filter.matches(item))
     }
@@ -62,14 +66,14 @@ impl Path {
 }
 
 impl Filter {
-    /// Reads a filter. The error says what was expected where.
+    /// Parses a filter. The error message names the expected token and its position.
     pub fn parse(text: &str, schema: &Schema) -> Result<Self, String> {
         let mut parser = Parser::new(text)?;
         let filter = parser.any(Scope::Resource(schema))?;
         parser.end(filter)
     }
 
-    /// The work of one [`Filter::matches`], in comparisons of short texts.
+    /// Estimates the cost of one call to [`ScimFilter::matches`], in comparisons of short strings.
     pub fn cost(&self) -> usize {
         match self {
             Self::Any(filters) | Self::All(filters) => filters.iter().map(Self::cost).sum(),
@@ -93,7 +97,7 @@ impl Filter {
         }
     }
 
-    /// The attributes that must have one value for it to match, with that value.
+    /// Returns the `attribute eq value` conditions that every matching resource must satisfy.
     pub fn equalities(&self) -> Vec<(&'static str, &Value)> {
         match self {
             Self::All(filters) => filters.iter().flat_map(Self::equalities).collect(),
@@ -125,7 +129,7 @@ impl Operator {
     }
 }
 
-/// Whose attributes are named.
+/// The context in which attribute names are resolved: a whole resource, or a list item inside `[…]`.
 #[derive(Clone, Copy)]
 enum Scope<'a> {
     Resource(&'a Schema),
@@ -145,6 +149,7 @@ impl<'a> Parser<'a> {
         Ok(Self { rest: text, terms: 0 })
     }
 
+    /// Parses terms joined by `and` and `or`. `and` binds tighter.
     fn any(&mut self, scope: Scope<'_>) -> Result<Filter, String> {
         let mut any = Vec::new();
         while any.is_empty() || self.keyword("or") {
@@ -177,7 +182,7 @@ impl<'a> Parser<'a> {
         let operator = self.operator()?;
         let value = self.value()?;
         let Some(mut path) = path else { return Ok(Filter::Never) };
-        // A list stands for its values.
+        // Comparing a list compares the `value` sub-attribute of its items.
         path.part = path.part.or_else(|| path.attribute.part("value"));
         let not = |filter| Filter::Not(Box::new(filter));
         let read = path.part.unwrap_or(path.attribute).read(&value);
@@ -244,6 +249,7 @@ impl<'a> Parser<'a> {
         }))
     }
 
+    /// Parses an expression, followed by the closing bracket `end`.
     fn until(&mut self, end: char, scope: Scope<'_>) -> Result<Filter, String> {
         let filter = self.any(scope)?;
         if self.mark(end) { Ok(filter) } else { Err(self.needs(&end.to_string())) }
@@ -256,7 +262,7 @@ impl<'a> Parser<'a> {
         &rest[..end]
     }
 
-    /// Takes a word, if it comes next.
+    /// Consumes the next word if it equals `keyword`, ignoring case.
     fn keyword(&mut self, wanted: &str) -> bool {
         let before = self.rest;
         let found = self.word().eq_ignore_ascii_case(wanted);
@@ -266,17 +272,19 @@ impl<'a> Parser<'a> {
         found
     }
 
-    /// Takes a character, if it comes next.
+    /// Consumes the next non-whitespace character if it equals `expected`.
     fn mark(&mut self, wanted: char) -> bool {
         let after = self.rest.trim_start().strip_prefix(wanted);
         self.rest = after.unwrap_or(self.rest);
         after.is_some()
     }
 
+    /// Returns `parsed` if no input is left.
     fn end<T>(&self, read: T) -> Result<T, String> {
         if self.rest.trim().is_empty() { Ok(read) } else { Err(self.needs(t!(scim.to_end))) }
     }
 
+    /// Builds the error message for a missing token. `what` describes the expected token.
     fn needs(&self, what: &str) -> String {
         match self.rest.trim() {
             "" => t!(scim.needs_at_end, what),

@@ -1,7 +1,8 @@
-//! SCIM 2.0 (RFC 7643 and 7644) at `/scim/v2`. Providers use it to manage an organization's people.
+//! SCIM 2.0 (RFC 7643 and 7644) at `/scim/v2`. Identity providers use it to manage an organization's members.
 //!
-//! Providers differ from the standard and from each other, so input is read generously: names in any case, booleans as texts,
-//! and attributes that Countersign doesn't keep. What users and groups do to members is in `service::accounts::providers::scim`.
+//! Providers deviate from the standard and from each other, so parsing is lenient. It accepts names in any case,
+//! booleans as strings, and attributes that Countersign doesn't store. The mapping from users and groups to members is
+//! in `service::accounts::providers::scim`.
 
 mod discovery;
 mod exchange;
@@ -21,7 +22,7 @@ pub use service::accounts::providers::scim::PATH;
 use crate::state::AppState;
 use exchange::Failure;
 
-/// What is to be mounted at [`PATH`].
+/// Builds the router to mount at [`PATH`].
 pub fn router() -> Router<AppState> {
     let unsupported = async || Failure::new(StatusCode::NOT_IMPLEMENTED, t!(scim.unsupported_url));
     Router::new()

@@ -1,4 +1,5 @@
-//! The operations of a PATCH. All are read before any is applied, and all of them count or none.
+//! Parses and applies SCIM PATCH requests. All operations are parsed before any is applied, and either all take effect
+//! or none do.
 
 use std::collections::HashSet;
 
@@ -16,7 +17,7 @@ pub struct Patch(Vec<Operation>);
 struct Operation {
     verb: Verb,
     path: Path,
-    /// `null` where there is none.
+    /// `null` if the operation has no value.
     value: Value,
 }
 
@@ -27,11 +28,12 @@ enum Verb {
     Remove,
 }
 
-/// The items of lists that one patch can go through, such as 500 operations on a group of 10,000. Other writes wait meanwhile.
+/// The maximum number of list items that one patch can process, such as 500 operations on a group of 10,000. Other
+/// writes are blocked while a patch runs.
 const MAX_WORK: usize = 5_000_000;
 
 impl Patch {
-    /// Reads a body. Operations on attributes that aren't kept are left out.
+    /// Parses a PATCH body. Skips operations on attributes that Countersign doesn't store.
     pub fn read(body: &Object, schema: &Schema) -> Result<Self, Failure> {
         let syntax = |detail: &str| Failure::bad("invalidSyntax", detail);
         let mut patch = Self::default();
@@ -52,6 +54,7 @@ impl Patch {
         Ok(patch)
     }
 
+    /// Parses `path` and adds the operation. Without a path, each key of `value` is treated as a path.
     fn push_named(&mut self, verb: Verb, path: &str, value: &Value, schema: &Schema) -> Result<(), Failure> {
         if !path.is_empty() && !path.eq_ignore_ascii_case(schema.id) {
             let path = Path::parse(path, schema)
@@ -71,7 +74,7 @@ impl Patch {
         if verb == Verb::Remove && is_whole && attribute.required && given.is_null() {
             return Err(Failure::bad("mutability", t!(scim.cannot_remove, attribute = attribute.name)));
         }
-        // The parts that an object doesn't name stay.
+        // Sub-attributes that the object omits keep their values.
         if let (Kind::Object(parts), None, Value::Object(values)) = (attribute.kind, part, given) {
             for (name, value) in values {
                 if let Some(part) = parts.iter().find(|part| part.name.eq_ignore_ascii_case(name)) {
@@ -81,14 +84,14 @@ impl Patch {
             return Ok(());
         }
         let value = part.unwrap_or(attribute).read(given)?;
-        // To remove an empty list of items is not to remove all.
+        // Keep an empty list distinct from `null`, because removing `[]` must not remove every item.
         let is_list = is_whole && matches!(attribute.kind, Kind::List(_));
         let value = value.unwrap_or_else(|| if is_list && !given.is_null() { json!([]) } else { Value::Null });
         self.0.push(Operation { verb, path, value });
         Ok(())
     }
 
-    /// The attributes after all operations.
+    /// Applies all operations in order, and returns the updated attributes.
     pub fn apply(&self, mut attributes: Object) -> Result<Object, Error> {
         let mut work = 0;
         for operation in &self.0 {
@@ -112,7 +115,7 @@ impl Patch {
 }
 
 impl Operation {
-    /// A filter is matched against each item, and a value can be copied into each.
+    /// Estimates the cost per list item of matching the filter and copying the value.
     fn cost_per_item(&self) -> usize {
         let is_whole = self.path.filter.is_none() && self.path.part.is_none();
         let copied = if is_whole { 0 } else { self.value.to_string().len() / 16 };
@@ -128,7 +131,7 @@ impl Operation {
         let is_primary = |item: &Value| item["primary"] == true;
         let primary_before = list.iter().position(is_primary);
         match (verb, &path.filter, path.part) {
-            // Entra ID names the items to remove in the value.
+            // Entra ID lists the items to remove in `value`, not in a filter.
             (Verb::Remove, None, None) if !value.is_null() => {
                 let key = |item: &Value| item["value"].as_str().map(|text| text.trim().to_lowercase());
                 let named: HashSet<_> = items(value).iter().map(key).collect();
@@ -152,7 +155,7 @@ impl Operation {
 
     fn on_items(&self, list: &mut Vec<Value>) -> Result<(), Error> {
         let (path, value) = (&self.path, self.new_value());
-        // Entra ID sets `emails[type eq "work"].value` also where there is no such item yet.
+        // Entra ID sets `emails[type eq "work"].value` even if no such item exists, so create the item.
         if !value.is_null() && !list.iter().any(|item| path.selects(item)) {
             let described = path.filter.iter().flat_map(|filter| filter.equalities());
             let item: Value = described.map(|(name, value)| (name, value.clone())).collect();

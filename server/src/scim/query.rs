@@ -1,4 +1,4 @@
-//! Which resources a call wants, and which of their attributes.
+//! The filter, paging and attribute selection of a SCIM request.
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
@@ -8,16 +8,16 @@ use service::Error;
 use super::exchange::{Failure, Object, named};
 use super::schema::{Schema, items};
 
-/// The most resources in one answer.
 pub const LARGEST_PAGE: usize = 1000;
 
-/// Each is compared with every attribute of every resource in the answer.
+/// The maximum number of paths in `attributes` or `excludedAttributes`. Each path is compared with every attribute of
+/// every resource in the response.
 const MAX_PATHS: usize = 200;
 
-/// The parameters of an address, or the body of a search.
+/// Parameters from the URL's query string, or from the body of a `.search` request.
 pub struct Query {
     pub filter: Option<String>,
-    /// From 1.
+    /// The 1-based index of the first resource to return.
     pub start: usize,
     pub count: usize,
     included: Vec<String>,
@@ -66,7 +66,7 @@ impl Query {
         })
     }
 
-    /// Whether the answer has an attribute, or a `part` of it.
+    /// Returns whether the response should include `attribute`, or its sub-attribute `part`.
     pub fn wants(&self, schema: &Schema, attribute: &str, part: Option<&str>) -> bool {
         let names = |path: &str, any_part: bool| match schema.relative(path).split_once('.') {
             None => schema.relative(path).eq_ignore_ascii_case(attribute),
@@ -78,7 +78,7 @@ impl Query {
         ["id", "schemas"].contains(&attribute) || is_included && !self.excluded.iter().any(|path| names(path, false))
     }
 
-    /// A resource with only the wanted attributes.
+    /// Removes the attributes that the query doesn't ask for from a resource.
     pub fn select(&self, schema: &Schema, mut resource: Value) -> Value {
         if let Value::Object(attributes) = &mut resource {
             attributes.retain(|name, _| self.wants(schema, name, None));

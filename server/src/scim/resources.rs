@@ -1,4 +1,4 @@
-//! Users and groups: their JSON, and their verbs.
+//! The JSON conversion and the CRUD operations of SCIM users and groups.
 
 use async_trait::async_trait;
 use governance::scim::{Group, User};
@@ -10,10 +10,10 @@ use uuid::Uuid;
 use super::exchange::{Call, Object};
 use super::schema::{GROUP, Schema, USER, items};
 
-/// Gets the attributes of a resource, and gives the new ones.
+/// A function that computes a resource's new attributes from its current ones.
 pub type Edit<'a, T> = &'a (dyn Fn(&T) -> Result<T, Error> + Sync);
 
-/// The attributes of a user or of a group.
+/// The attributes of a SCIM resource type, which is either user or group.
 #[async_trait]
 pub trait Attributes: Sized + Send + Sync + 'static {
     const SCHEMA: &'static Schema;
@@ -27,12 +27,11 @@ pub trait Attributes: Sized + Send + Sync + 'static {
     async fn delete(call: &Call, id: Uuid) -> Result<(), Error>;
 }
 
-/// The URL of a resource.
 pub fn location(base: &str, schema: &Schema, id: Uuid) -> String {
     format!("{base}{}/{id}", schema.endpoint)
 }
 
-/// A resource with all its attributes.
+/// Renders a resource with all its attributes, including `id`, `schemas` and `meta`.
 pub fn whole<T: Attributes>(resource: &Resource<T>, base: &str) -> Result<Value, Error> {
     let mut json = Value::Object(resource.attributes.write(base)?);
     json["schemas"] = json!([T::SCHEMA.id]);
@@ -55,7 +54,7 @@ impl Attributes for User {
     }
 
     fn write(&self, _: &str) -> Result<Object, Error> {
-        // Reading leaves out what is empty.
+        // Normalizing against the schema drops empty attributes.
         USER.read(json!(self).as_object().unwrap_or(&Object::new()))
     }
 

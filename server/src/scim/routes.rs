@@ -1,4 +1,4 @@
-//! The routes that users and groups both have.
+//! SCIM routes and handlers, generic over users and groups.
 
 use axum::Router;
 use axum::extract::Path;
@@ -53,7 +53,7 @@ struct Page {
 }
 
 impl Page {
-    /// Counts the resources of one type that match, and keeps those that are on this page.
+    /// Adds the matching resources of type `T` to the total, and collects the ones that fall on this page.
     async fn add<T: Attributes>(&mut self, call: &Call, query: &Query) -> Result<(), Failure> {
         let filter = query.filter.as_deref().map(|text| Filter::parse(text, T::SCHEMA)).transpose();
         let filter = filter.map_err(|says| Failure::bad("invalidFilter", t!(scim.invalid_filter, problem = says)))?;
@@ -74,7 +74,8 @@ impl Page {
     }
 }
 
-/// The part of a filter that an index answers. Providers look up each resource before they send it.
+/// Returns an indexed lookup that narrows down the filter, if there is one. Providers look up each resource before they
+/// send it, so these lookups must be fast.
 fn indexed<'a>(filter: &'a Filter, schema: &Schema) -> Option<Lookup<'a>> {
     filter.equalities().into_iter().find_map(|(name, value)| match (name, value.as_str()?) {
         ("id", text) => Some(Lookup::Id(id(text))),
@@ -83,7 +84,7 @@ fn indexed<'a>(filter: &'a Filter, schema: &Schema) -> Option<Lookup<'a>> {
     })
 }
 
-/// A text that is no id finds nothing.
+/// Parses a resource id. An invalid id becomes the nil UUID, which matches no resource.
 fn id(text: &str) -> Uuid {
     text.parse().unwrap_or_default()
 }
@@ -110,7 +111,7 @@ async fn replace<T: Attributes>(
     Body(body): Body,
 ) -> Result<Answer, Failure> {
     let edit = |before: &T| {
-        // A body that doesn't say whether someone is active leaves that as it is.
+        // If the body omits `active`, keep the current value.
         let mut attributes = before.write(&call.base)?;
         attributes.retain(|name, _| name == "active");
         attributes.extend(T::SCHEMA.read(&body)?);

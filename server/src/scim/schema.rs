@@ -1,17 +1,18 @@
-//! The attributes that Countersign keeps. Bodies, filters and patches are read by them, and `/Schemas` lists them.
+//! The SCIM attributes that Countersign stores. These schemas drive the parsing of bodies, filters and patches, and
+//! `/Schemas` lists them.
 
 use serde_json::Value;
 use service::Error;
 
 use super::exchange::{Object, named};
 
-/// A type of resource.
+/// The schema of a resource type, which is either user or group.
 pub struct Schema {
     pub name: &'static str,
     pub id: &'static str,
     pub endpoint: &'static str,
     pub description: &'static str,
-    /// The first one names a resource, and is unique.
+    /// The first attribute is the resource's unique name.
     pub attributes: &'static [Attribute],
 }
 
@@ -25,9 +26,9 @@ pub struct Attribute {
 
 #[derive(Clone, Copy, Debug)]
 pub enum Kind {
-    /// Compared in any case.
+    /// A string that is compared case-insensitively.
     Text,
-    /// Compared exactly.
+    /// A string that is compared exactly.
     Id,
     /// The URL of a user.
     Reference,
@@ -95,23 +96,23 @@ const META: &[Attribute] = &[
     optional("lastModified", Kind::Time, ""),
 ];
 
-/// What every resource has, and no schema lists.
+/// Attributes that every resource has, and that schemas don't list.
 const COMMON: &[Attribute] =
     &[optional("id", Kind::Text, ""), optional("externalId", Kind::Id, ""), optional("meta", Kind::Object(META), "")];
 
 impl Schema {
-    /// A path without the schema's id before it.
+    /// Removes the schema's URN from the start of `path`, if present.
     pub fn relative<'a>(&self, path: &'a str) -> &'a str {
         let rest = path.split_at_checked(self.id.len()).filter(|(id, _)| id.eq_ignore_ascii_case(self.id));
         rest.and_then(|(_, rest)| rest.strip_prefix(':')).unwrap_or(path)
     }
 
-    /// The attribute with a name.
+    /// Finds an attribute by name, ignoring case.
     pub fn attribute(&self, name: &str) -> Option<&'static Attribute> {
         self.attributes.iter().chain(COMMON).find(|attribute| attribute.name.eq_ignore_ascii_case(name))
     }
 
-    /// The attributes of a body that are kept and have a value, each spelled as in the schema.
+    /// Returns the known, non-empty attributes of `body`, with their names spelled as in the schema.
     pub fn read(&self, body: &Object) -> Result<Object, Error> {
         read_all(self.attributes.iter().chain(self.attribute("externalId")), body)
     }
@@ -128,7 +129,6 @@ fn read_all(attributes: impl Iterator<Item = &'static Attribute>, given: &Object
 }
 
 impl Attribute {
-    /// The attributes within it.
     pub fn parts(&self) -> &'static [Self] {
         match self.kind {
             Kind::Object(parts) | Kind::List(parts) => parts,
@@ -136,12 +136,12 @@ impl Attribute {
         }
     }
 
-    /// The attribute within it that has a name.
+    /// Finds a sub-attribute by name, ignoring case.
     pub fn part(&self, name: &str) -> Option<&'static Self> {
         self.parts().iter().find(|part| part.name.eq_ignore_ascii_case(name))
     }
 
-    /// A value as this attribute has it; `None` for an empty one.
+    /// Converts `value` to this attribute's type. Returns `None` if the value is empty.
     pub fn read(&self, value: &Value) -> Result<Option<Value>, Error> {
         let must_be = |what: &str| Error::field(self.name, t!(scim.must_be, kind = what));
         let object = |given: &Object| {
@@ -171,7 +171,7 @@ impl Attribute {
     }
 }
 
-/// The items of a list, or any other value as the only one. `null` has none.
+/// Returns the items of an array. Any other value counts as a single item, except `null`, which has no items.
 pub fn items(value: &Value) -> &[Value] {
     match value {
         Value::Array(items) => items,

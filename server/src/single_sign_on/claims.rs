@@ -1,4 +1,4 @@
-//! What a provider says of a person: the claims of the ID token, and of the user info where the token lacks some.
+//! A user's OpenID Connect claims. They come from the ID token, and missing ones come from the user info endpoint.
 
 use std::collections::BTreeSet;
 
@@ -6,13 +6,14 @@ use serde_json::{Map, Value};
 
 use super::Failure;
 
-/// The issuer of Google, which calls addresses verified that have changed hands since.
+/// Google needs special handling, because it reports an email address as verified even if the address has since changed
+/// owners.
 pub(super) const GOOGLE: &str = "https://accounts.google.com";
 
-/// The fields that can name a group, where each group is an object.
+/// The fields that can hold a group's name, if the provider sends groups as objects.
 const GROUP_NAMES: [&str; 5] = ["name", "displayName", "display", "value", "id"];
 
-/// All claims of a person, by their names.
+/// A user's claims, by name.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Claims {
     all: Map<String, Value>,
@@ -29,18 +30,19 @@ impl Claims {
         name(self.all.get("sub")?).filter(|subject| !subject.is_empty() && !subject.contains('\0'))
     }
 
-    /// Whether it says all that is needed of a person.
+    /// Returns whether the claims cover the email address and the groups, so that no user info call is needed.
     pub(super) fn are_complete(&self, group_claim: Option<&str>) -> bool {
         self.has_address()
             && group_claim.is_none_or(|claim| find(&self.all, claim) != Ok(None) || self.leaves_out(claim))
     }
 
-    /// Whether it has an address, and says whether that is verified.
+    /// Returns whether the claims include both an email address and its verification status.
     fn has_address(&self) -> bool {
         self.has("email") && (self.has("email_verified") || self.has("xms_edov"))
     }
 
-    /// With those of another source that are missing here. An address and whether it's verified come from the same source.
+    /// Fills in missing claims from `others`. The email address and its verification status always come from the same
+    /// source.
     #[must_use]
     pub(super) fn with(mut self, others: Self) -> Self {
         if others.has("email") && !self.has_address() {
@@ -52,17 +54,19 @@ impl Claims {
         self
     }
 
-    /// A text; empty where there is none.
+    /// Returns a string claim, or an empty string if the claim is missing.
     pub(super) fn text(&self, name: &str) -> String {
         self.all.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
     }
 
-    /// Returns the address, and whether it's verified. The administrator vouches for those in `verified_domains`.
+    /// Returns the email address and whether it's verified. Addresses in `verified_domains` count as verified, because
+    /// the administrator vouches for them.
     pub(super) fn email(&self, issuer: &str, verified_domains: &[String]) -> (String, bool) {
         let is_vouched_for = |email: &str| {
             email.rsplit_once('@').is_some_and(|(_, domain)| verified_domains.contains(&domain.trim().to_lowercase()))
         };
-        // Entra ID, known by `tid`, sends no address for people without a mailbox. Their user name is one, which only admins set.
+        // Entra ID, recognized by `tid`, sends no email for users without a mailbox. Their username is an email address
+        // that only admins can set.
         let (email, user_name) = (self.text("email"), self.text("preferred_username"));
         if email.is_empty() && self.has("tid") && is_vouched_for(&user_name) {
             return (user_name, true);
@@ -71,9 +75,9 @@ impl Claims {
         (email, is_verified)
     }
 
-    /// Whether the provider knows that the address is the person's. Entra ID says so in a claim of its own, which tells that
-    /// the owner of the address's domain vouches for it. Google vouches for its own addresses, and for those of
-    /// organizations that it hosts (`hd`).
+    /// Returns whether the provider has verified that the user owns the email address. Entra ID uses its own claim,
+    /// `xms_edov`, which means that the domain's owner vouches for the address. Google is only trusted for Gmail
+    /// addresses and for organizations that it hosts (`hd`).
     fn has_verified_email(&self, issuer: &str) -> bool {
         let vouches = issuer != GOOGLE || self.has("hd") || self.text("email").to_lowercase().ends_with("@gmail.com");
         let says = |name: &str| match self.all.get(name) {
@@ -85,10 +89,11 @@ impl Claims {
         vouches && (says("email_verified") || says("xms_edov"))
     }
 
-    /// Returns the groups in a claim: a list, the keys of an object, or one name. Someone in no group can lack the claim.
+    /// Returns the groups in `claim`, which can be a list, an object keyed by group, or a single name. A missing claim
+    /// means no groups.
     ///
-    /// # Errors
-    /// The provider left them out because there are too many, or they can't be read. No one loses their teams for that.
+    /// Fails if the provider omitted the groups because there are too many, or if they can't be parsed. Returning no
+    /// groups instead would remove the user from their teams.
     pub(super) fn groups(&self, claim: &str) -> Result<BTreeSet<String>, Failure> {
         let unreadable = || Failure::UnreadableGroups(claim.to_owned());
         let names = |group: &Value| {
@@ -104,7 +109,8 @@ impl Claims {
             Some(Value::Array(groups)) => {
                 Ok(groups.iter().map(names).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
             }
-            // Lists under names, such as Keycloak's `{ "roles": […] }`, mean that the path ends too early.
+            // Nested lists, such as Keycloak's `{ "roles": […] }`, mean that the configured path stops one level too
+            // early.
             Some(Value::Object(groups))
                 if groups.values().any(|inner| inner.is_array() || inner["roles"].is_array()) =>
             {
@@ -120,7 +126,8 @@ impl Claims {
         }
     }
 
-    /// Whether the groups are to be fetched from somewhere else (OpenID Connect Core, section 5.6.2), or Entra ID says so.
+    /// Returns whether the provider omitted the groups, either as a distributed claim (OpenID Connect Core, section
+    /// 5.6.2) or with Entra ID's `hasgroups`.
     fn leaves_out(&self, claim: &str) -> bool {
         self.all.get("_claim_names").is_some_and(|names| names.get(claim).is_some())
             || claim == "groups" && self.all.get("hasgroups").is_some_and(|has| has == true || has == "true")
@@ -131,7 +138,7 @@ impl Claims {
     }
 }
 
-/// Adds the claims that are missing or `null`, also inside objects.
+/// Copies claims from `others` that are missing or `null` in `claims`, including inside nested objects.
 fn fill(claims: &mut Map<String, Value>, others: Map<String, Value>) {
     for (name, other) in others {
         match (claims.entry(name).or_insert(Value::Null), other) {
@@ -142,7 +149,7 @@ fn fill(claims: &mut Map<String, Value>, others: Map<String, Value>) {
     }
 }
 
-/// Reads a name or an id, which can be a number.
+/// Converts a name or id to a string. Some providers send ids as numbers.
 fn name(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),
@@ -151,10 +158,8 @@ fn name(value: &Value) -> Option<String> {
     }
 }
 
-/// Finds a claim by its name, or else by a dotted path. A name can contain dots, too.
-///
-/// # Errors
-/// The path leads through a value that is no object.
+/// Finds a claim by its name, or else by a dotted path. A name can contain dots, too. Fails if the path passes through
+/// a value that isn't an object.
 fn find<'a>(claims: &'a Map<String, Value>, path: &str) -> Result<Option<&'a Value>, ()> {
     let get = |name: &str| claims.get(name).filter(|value| !value.is_null());
     if let Some(value) = get(path) {

@@ -1,4 +1,4 @@
-//! The endpoints of a provider, and the calls to them. Of each answer, only the fields that we use are read.
+//! Calls to a provider's token and user info endpoints. Only the response fields that Countersign uses are parsed.
 
 use axum::http::request::Builder;
 use axum::http::{Request, Response, header};
@@ -13,11 +13,11 @@ use crate::issuers::{Published, call};
 use crate::jwt::Jwt;
 use crate::outgoing::connections::Connections;
 
-/// A provider's discovery document.
+/// A provider's endpoints, as listed in its discovery document.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Endpoints<'a>(pub &'a Published);
 
-/// The answer of the token endpoint.
+/// The token endpoint's response.
 #[derive(Debug, Deserialize)]
 pub(super) struct Tokens {
     pub id_token: String,
@@ -26,19 +26,19 @@ pub(super) struct Tokens {
 }
 
 impl Endpoints<'_> {
-    /// Returns the address in a field, such as `token_endpoint`.
+    /// Returns the URL in a field of the discovery document, such as `token_endpoint`.
     pub(super) fn url(self, field: &str) -> Result<Url, Failure> {
         let url = self.0.about[field].as_str().and_then(|url| Url::parse(url).ok());
         let url = url.filter(|url| ["https", "http"].contains(&url.scheme()));
         url.ok_or_else(|| Failure::Settings(format!("its discovery document has no {field}")))
     }
 
-    /// Whether a list of what it supports has a value.
+    /// Returns whether `value` is in the discovery document's field `list`, such as `scopes_supported`.
     pub(super) fn supports(self, list: &str, value: impl Into<Value>) -> bool {
         self.0.about[list].as_array().is_some_and(|all| all.contains(&value.into()))
     }
 
-    /// Exchanges a code. `fields` are the code, the redirect URI and the PKCE verifier.
+    /// Exchanges an authorization code for tokens. `fields` are the code, the redirect URI and the PKCE verifier.
     pub(super) async fn exchange(
         self,
         connections: &Connections,
@@ -53,7 +53,7 @@ impl Endpoints<'_> {
         if takes("client_secret_post") && !takes("client_secret_basic") {
             fields.extend([("client_id", id), ("client_secret", secret)]);
         } else {
-            // Both are encoded as in a form first (RFC 6749, section 2.3.1).
+            // The client id and secret are form-encoded before Base64 (RFC 6749, section 2.3.1).
             let [id, secret] =
                 [id, secret].map(|text| String::from_iter(form_urlencoded::byte_serialize(text.as_bytes())));
             request =
@@ -73,7 +73,7 @@ impl Endpoints<'_> {
         })
     }
 
-    /// Returns the claims in the user info, or `None` if the provider has no such endpoint.
+    /// Fetches the claims from the user info endpoint. Returns `None` if the provider has no such endpoint.
     pub(super) async fn user_info(
         self,
         connections: &Connections,
@@ -86,7 +86,8 @@ impl Endpoints<'_> {
         if !answer.status().is_success() {
             return Err(Failure::Away(format!("its user info answers with {}", answer.status())));
         }
-        // A signed answer comes over the same connection as a plain one, so its signature adds nothing.
+        // A signed response arrives over the same connection as a plain one, so checking its signature would add no
+        // security.
         let signed = || Jwt::parse(str::from_utf8(answer.body()).ok()?.trim()).ok().map(|token| token.claims);
         let claims = serde_json::from_slice(answer.body()).ok().or_else(signed);
         claims.map(Some).ok_or_else(|| Failure::Settings("its user info is no JSON object".to_owned()))

@@ -1,39 +1,38 @@
-//! Why a provider couldn't say who somebody is.
+//! Errors that can occur during a login with a provider.
 
 use crate::issuers::Unread;
 use crate::jwt::InvalidToken;
 
-/// What went wrong, with details for the log.
+/// The cause of a failed login with a provider. Its `Display` text is for the log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
-    /// There is no connection, or its server has an error.
+    /// The connection failed, or the provider returned a server error.
     #[error("it can't be reached: {0}")]
     Away(String),
-    /// What it says of itself can't be used.
+    /// The provider's discovery document or response is unusable, or the provider rejected our client settings.
     #[error("its settings don't fit: {0}")]
     Settings(String),
-    /// Someone else sent the answer.
+    /// The callback's `iss` parameter names a different issuer.
     #[error("the answer came from {0:?}")]
     Another(String),
-    /// The answer doesn't say who sent it, though the provider always does.
+    /// The callback has no `iss` parameter, although the provider advertises support for it.
     #[error("the answer has no `iss`, but the provider says that it always sends it")]
     Nameless,
-    /// It no longer takes the code, or never gave it.
+    /// The authorization code is expired, already used or unknown to the provider.
     #[error("it refused the code: {0}")]
     Code(String),
-    /// It says who somebody is in a way that can't be trusted.
     #[error("its ID token isn't valid: {0}")]
     Token(#[from] InvalidToken),
-    /// It left the groups out, since there are too many.
+    /// The provider omitted the groups, because there are too many.
     #[error("it left out the groups, because there are too many")]
     TooManyGroups,
-    /// With the name of the claim.
+    /// The claim with this name can't be parsed as groups.
     #[error("the claim {0} has a form that can't be read as groups")]
     UnreadableGroups(String),
 }
 
 impl Failure {
-    /// What happened, and what to do, for the person who wants to log in.
+    /// Returns a message that tells the user what happened and what to do.
     pub fn says(&self, provider: &str) -> String {
         match self {
             Self::Away(_) => t!(single_sign_on.no_answer, provider),

@@ -1,5 +1,5 @@
-//! Single sign-on with OpenID Connect: talking to providers, and checking what they say. Who a person is here, and what they
-//! can do, is decided by `service::accounts::providers`. The routes are in `web::single_sign_on`.
+//! Single sign-on with OpenID Connect: calls providers and validates their responses. `service::accounts::providers`
+//! maps an identity to a member and their permissions. The routes are in `web::single_sign_on`.
 
 mod claims;
 mod endpoints;
@@ -20,17 +20,13 @@ use crate::config::Config;
 use crate::outgoing::Proxies;
 use crate::outgoing::connections::{Connections, Unresolved};
 
-/// The providers of this server; cheap to clone.
+/// The configured OpenID Connect providers. Cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub struct SignOn {
     providers: Arc<[Provider]>,
 }
 
 impl SignOn {
-    /// What the settings say.
-    ///
-    /// # Errors
-    /// Where they cannot be used.
     pub fn of(config: &Config) -> Result<Self, BadSignOn> {
         let settings = &config.single_sign_on;
         let providers = settings::providers(settings)?;
@@ -42,18 +38,17 @@ impl SignOn {
         Ok(Self { providers: providers.collect() })
     }
 
-    /// The system with what verbs need to know of the providers.
+    /// Returns `system` with the provider descriptions that service operations need.
     #[must_use]
     pub fn known_to(&self, system: System) -> System {
         system.with_providers(self.providers.iter().map(Provider::described).collect())
     }
 
-    /// The provider that an address names: "okta".
+    /// Finds a provider by the key in its login URL, such as "okta".
     pub fn named(&self, key: &str) -> Option<&Provider> {
         self.find(|provider| provider.key() == key)
     }
 
-    /// The provider with an issuer.
     pub fn with_issuer(&self, issuer: &str) -> Option<&Provider> {
         self.find(|provider| provider.issuer == issuer)
     }

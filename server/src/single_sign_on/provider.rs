@@ -1,4 +1,5 @@
-//! One provider: sending people there, and learning who came back.
+//! The OpenID Connect authorization code flow with one provider: builds the login URL, verifies the callback, and
+//! builds the logout URL.
 
 use std::time::Duration;
 
@@ -15,13 +16,13 @@ use crate::issuers::{Issuers, Published};
 use crate::jwt::{InvalidToken, Jwt, MAX_CLOCK_SKEW};
 use crate::outgoing::connections::Connections;
 
-/// How long a provider is waited for where people want to leave.
+/// The maximum time to wait for the provider's discovery document during logout.
 const LOGOUT_TIMEOUT: Duration = Duration::from_secs(2);
-/// The longest ID token that fits into an address.
+/// The size limit for an ID token in the logout URL's `id_token_hint`, so that the URL doesn't get too long.
 const MAX_HINT_BYTES: usize = 4000;
-/// The `max_age` of a fresh login, in seconds. Some providers take 0 for none, or ask again and again.
+/// The `max_age` for a fresh login, in seconds. Some providers ignore 0, or prompt in an endless loop.
 const FRESH_MAX_AGE: &str = "60";
-/// The `claims` parameter that asks for the time of the login, without asking for a new login.
+/// The `claims` parameter that requests `auth_time` without forcing a new login.
 const AUTH_TIME_CLAIM: &str = r#"{"id_token":{"auth_time":{"essential":true}}}"#;
 
 /// The prompt that a provider shows to someone who is still logged in there.
@@ -32,7 +33,7 @@ pub enum Prompt {
     FreshLogin,
 }
 
-/// A provider, and what is known of it.
+/// A client for one provider, with a cache of its discovery document and signing keys.
 #[derive(Debug)]
 pub struct Provider {
     settings: ProviderSettings,
@@ -40,27 +41,28 @@ pub struct Provider {
     issuers: Issuers,
 }
 
-/// What is asked of a provider, and needed to check its answer.
+/// The random values of one authorization request, which are needed to verify its callback.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Question {
-    /// By which the answer is found again.
+    /// The OAuth `state` parameter, which matches the callback to this request.
     pub state: String,
     nonce: String,
+    /// The PKCE code verifier.
     verifier: String,
 }
 
-/// What a provider sends people back with.
+/// The parameters of the provider's redirect back to this server.
 #[derive(Clone, Debug)]
 pub struct Answer {
     pub code: String,
-    /// Where they were sent back to.
     pub address: String,
-    /// Who the provider says it is, if it does.
+    /// The `iss` parameter, if the provider sent one.
     pub issuer: Option<String>,
 }
 
 impl Answer {
-    /// Whether it can be from the provider that was asked (RFC 9207). One that names itself does so each time.
+    /// Checks that the response comes from the expected issuer (RFC 9207). A provider that advertises the `iss`
+    /// parameter must always send it.
     fn check(&self, published: &Published, asked: &str) -> Result<(), Failure> {
         let names_itself = published.about["authorization_response_iss_parameter_supported"] == true;
         match &self.issuer {
@@ -71,30 +73,28 @@ impl Answer {
     }
 }
 
-/// Who somebody is, and the ID token that says so.
+/// A user's verified identity, and the ID token that proves it.
 #[derive(Clone, Debug)]
 pub struct Identified {
     pub identity: Identity,
     pub token: String,
-    /// When they last logged in at the provider, if it says so. A provider can answer from a session that is days old.
+    /// The time of the user's last login at the provider, if the provider reports it. A provider can reuse a session
+    /// that is days old.
     pub authenticated_at: Option<Timestamp>,
 }
 
 impl Provider {
-    /// A provider of which nothing is known yet. It is asked when the first person wants to log in.
+    /// Creates a client without contacting the provider. Discovery happens on the first login.
     pub fn new(settings: ProviderSettings, connections: Connections) -> Self {
         Self { settings, issuers: Issuers::new(connections.clone()), connections }
     }
 
-    /// What verbs need to know of it.
+    /// Returns the provider description that service operations need.
     pub fn described(&self) -> providers::Provider {
         self.settings.described()
     }
 
-    /// Where to send somebody who wants to log in, and what to keep until they are back at `address`.
-    ///
-    /// # Errors
-    /// It can't be reached, or isn't set up correctly.
+    /// Returns the provider's authorization URL, and the values to store until the user returns to `redirect_uri`.
     pub async fn ask(&self, address: &str, prompt: Prompt, now: Timestamp) -> Result<(String, Question), Failure> {
         let published = self.issuers.published(self.settings.issuer.as_str(), now).await?;
         let endpoints = Endpoints(&published);
@@ -117,7 +117,7 @@ impl Provider {
             ("code_challenge", challenge.as_str()),
             ("code_challenge_method", "S256"),
         ];
-        // Google never asks for a new login, and lists neither of the two parameters that it takes.
+        // Google never forces a new login. It supports `select_account` and `claims`, but doesn't advertise either.
         let is_google = self.settings.issuer.as_str() == GOOGLE;
         let can_select = is_google || endpoints.supports("prompt_values_supported", "select_account");
         match prompt {
@@ -138,10 +138,7 @@ impl Provider {
         Ok((url.into(), question))
     }
 
-    /// Who somebody is, by the code with which they came back.
-    ///
-    /// # Errors
-    /// The provider refuses the code, or what it says can't be trusted.
+    /// Exchanges the authorization code, verifies the ID token, and returns the user's identity.
     pub async fn identify(&self, answer: Answer, question: &Question, now: Timestamp) -> Result<Identified, Failure> {
         let (settings, issuer) = (&self.settings, self.settings.issuer.as_str());
         let published = self.issuers.published(issuer, now).await?;
@@ -172,7 +169,8 @@ impl Provider {
         Ok(Identified { identity, token: tokens.id_token, authenticated_at })
     }
 
-    /// Checks that an ID token is from this provider, for this server and this question, and still valid.
+    /// Checks that an ID token was issued by this provider, for this client and this authorization request, and is
+    /// still valid.
     async fn verify(
         &self,
         token: &Jwt,
@@ -184,7 +182,8 @@ impl Provider {
         if token.text("iss") != Some(issuer) {
             return Err(InvalidToken::Issuer(token.text("iss").unwrap_or_default().to_owned()).into());
         }
-        // Zitadel always adds its project as an audience. `azp` then says whose token it is.
+        // Zitadel always adds its project as a second audience. `azp` then names the client that the token was issued
+        // to.
         let (audiences, issued_to) = (token.audiences(), token.text("azp"));
         let is_ours = if token.has("azp") { issued_to == Some(client_id) } else { audiences.len() == 1 };
         if !is_ours || !audiences.contains(&client_id.as_str()) {
@@ -204,7 +203,7 @@ impl Provider {
         if token.text("nonce") == Some(&question.nonce) { Ok(()) } else { Err(InvalidToken::Nonce.into()) }
     }
 
-    /// Where people can end their session at the provider, too, if it offers that.
+    /// Returns the URL at which the user can also log out at the provider, if the provider has one.
     pub async fn farewell(&self, token: &str, now: Timestamp) -> Option<String> {
         let published = self.issuers.published(self.settings.issuer.as_str(), now);
         let published = tokio::time::timeout(LOGOUT_TIMEOUT, published).await.ok()?.ok()?;

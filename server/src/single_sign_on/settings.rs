@@ -1,4 +1,4 @@
-//! The providers, as the configuration says them: one by flags, and any number in a file.
+//! Loads and validates the provider settings. Flags configure one provider, and a JSON file can list any number.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -9,64 +9,61 @@ use serde::Deserialize;
 
 use crate::config::SingleSignOn;
 
-/// A provider, as the file with several says it.
+/// The settings of one provider, in the format of an entry in the providers file.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ProviderSettings {
-    /// What people call it: "Okta".
+    /// The display name, such as "Okta".
     pub name: String,
-    /// Its address, exactly as it names itself.
+    /// The issuer URL, exactly as the provider reports it.
     pub issuer: IssuerUrl,
-    /// What it calls this server.
     pub client_id: ClientId,
-    /// By which it knows this server.
     pub client_secret: ClientSecret,
-    /// The domains whose people can log in with it; any if there are none.
+    /// The email domains that can log in with this provider. If empty, any domain can.
     #[serde(default)]
     pub email_domains: Vec<String>,
-    /// The domains whose addresses count as verified, whatever it says.
+    /// The email domains whose addresses count as verified, regardless of the provider's claims.
     #[serde(default)]
     pub verified_domains: Vec<String>,
-    /// The claim that lists a person's groups, or the dotted path to it.
+    /// The claim that lists a user's groups, or a dotted path to that claim.
     #[serde(default)]
     pub group_claim: Option<String>,
-    /// What to ask for besides `openid`, `profile` and `email`.
+    /// Scopes to request in addition to `openid`, `profile` and `email`.
     #[serde(default)]
     pub scopes: Vec<Scope>,
 }
 
-/// Why the settings for single sign-on cannot be used.
+/// An error in the single sign-on settings.
 #[derive(Debug, thiserror::Error)]
 pub enum BadSignOn {
-    /// Half a provider.
+    /// An issuer is set, but the named setting is missing.
     #[error("{}", t!(settings.issuer_needs, setting = .0))]
     Incomplete(&'static str),
-    /// Settings of a provider that isn't there.
+    /// The named setting is set, but the issuer is missing.
     #[error("{}", t!(settings.needs_issuer, setting = .0))]
     NoIssuer(&'static str),
-    /// The address is none.
+    /// The issuer isn't a valid URL.
     #[error("{}", t!(settings.issuer_not_a_url, error = .0))]
     Issuer(String),
-    /// A file cannot be read or understood.
+    /// The providers file or the client secret file can't be read or parsed.
     #[error("{}", t!(settings.provider_file_unusable, file = .file.display(), why = .why))]
     File {
-        /// The file.
         file: PathBuf,
-        /// Why.
+        /// The read or parse error.
         why: String,
     },
-    /// The login page would offer the same twice.
+    /// Two providers have the same name or issuer.
     #[error("{}", t!(settings.provider_twice, name = .0))]
     Twice(String),
-    /// A name of which nothing is left in an address.
+    /// A provider's name has no characters that can be used in its login URL.
     #[error("{}", t!(settings.provider_without_name))]
     NoName,
-    /// Nobody could log in.
+    /// Passwords are disabled and no provider is configured, so no one could log in.
     #[error("{}", t!(settings.passwords_needed))]
     NoWayIn,
 }
 
-/// All providers that the settings name.
+/// Loads, normalizes and validates the providers from the flags and the providers file.
 pub(super) fn providers(settings: &SingleSignOn) -> Result<Vec<ProviderSettings>, BadSignOn> {
     let mut providers: Vec<_> = by_flags(settings)?.into_iter().collect();
     if let Some(file) = &settings.oidc_providers_file {
@@ -119,7 +116,8 @@ fn by_flags(settings: &SingleSignOn) -> Result<Option<ProviderSettings>, BadSign
     }))
 }
 
-/// A setting that is there and not empty, as scripts and Compose files leave it.
+/// Returns the trimmed setting unless it's blank. Scripts and Compose files often pass an unset value as an empty
+/// string.
 fn given(text: &Option<String>) -> Option<String> {
     text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned)
 }
@@ -134,7 +132,7 @@ fn read(file: &Path) -> Result<String, BadSignOn> {
 }
 
 impl ProviderSettings {
-    /// What verbs need to know of it.
+    /// Returns the provider description that service operations need.
     pub(super) fn described(&self) -> service::accounts::providers::Provider {
         service::accounts::providers::Provider {
             name: self.name.clone(),

@@ -1,4 +1,4 @@
-//! The site that the build put into the program (server/build.rs), in the form in which `ServeDir` reads files.
+//! A `ServeDir` backend for the site assets that `server/build.rs` embeds in the binary.
 
 use std::future::{Ready, ready};
 use std::io::{self, Cursor, SeekFrom};
@@ -10,13 +10,14 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::io::{AsyncRead, AsyncSeek, ReadBuf};
 use tower_http::services::fs::{Backend, File, Metadata};
 
-// `NAME`, by which pages link to styles, script and wasm; whether it `HAS_WASM`; and all `FILES`.
+// Defines `NAME` (the file name prefix of the styles, script and wasm), `HAS_WASM` and `FILES`.
 include!(concat!(env!("OUT_DIR"), "/site.rs"));
 
-/// Paths, each with its time in seconds and what is in the file.
+/// The path, modification time in Unix seconds, and contents of each embedded file. The generated code uses this type
+/// name.
 pub type Files = &'static [(&'static str, u64, &'static [u8])];
 
-/// A site in memory.
+/// A `ServeDir` backend that reads files from memory.
 #[derive(Clone, Copy, Debug)]
 pub struct Inside(pub Files);
 
@@ -36,7 +37,7 @@ impl Backend for Inside {
 }
 
 impl Inside {
-    /// The file at a path, which `ServeDir` begins with `./`.
+    /// Finds the file at `path`, ignoring the `./` prefix that `ServeDir` adds.
     fn find(self, path: &Path) -> io::Result<InsideFile> {
         let path = path.strip_prefix(".").unwrap_or(path);
         let found = self.0.iter().find(|(name, ..)| Path::new(name) == path);
@@ -45,7 +46,7 @@ impl Inside {
     }
 }
 
-/// A file of the site, which is also what there is to know of it.
+/// An open embedded file, which also serves as its own metadata.
 #[derive(Clone, Debug)]
 pub struct InsideFile {
     contents: Cursor<&'static [u8]>,

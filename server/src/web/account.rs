@@ -1,4 +1,4 @@
-//! The small forms of the frame that lead somewhere else: logging out, opening another organization.
+//! Handlers for the forms in the page layout that log out and switch to another organization.
 
 use app::Refused;
 use app::form::Flash;
@@ -13,8 +13,8 @@ use tower_sessions::Session;
 use super::{flash, single_sign_on};
 use crate::state::AppState;
 
-/// `POST /logout`: ends the session. Without one there is nothing to end. Who logged in with a provider can then end their
-/// session there, too.
+/// Handles `POST /logout` by ending the session, if there is one. After single sign-on, the login page then offers to
+/// log out at the provider too.
 pub async fn log_out(State(state): State<AppState>, visit: Visit, session: Session) -> Redirect {
     let farewell = single_sign_on::farewell(&state, &session).await;
     if let Err(error) = visit.sign_out().await {
@@ -26,14 +26,14 @@ pub async fn log_out(State(state): State<AppState>, visit: Visit, session: Sessi
     Redirect::to("/login")
 }
 
-/// The organization menu's form.
+/// The form in the organization menu.
 #[derive(Deserialize)]
 pub struct Choice {
     organization: OrganizationId,
 }
 
-/// `POST /organization`: opens another organization of the reader. Leads to its start: the page that
-/// the form stood on belongs to the one before.
+/// Handles `POST /organization` by switching to another of the user's organizations. Redirects to the home page,
+/// because the current page belongs to the previous organization.
 pub async fn switch_organization(visit: Visit, session: Session, Form(choice): Form<Choice>) -> Redirect {
     if let Err(error) = visit.switch_organization(choice.organization).await {
         let refused = Refused::from(error);

@@ -1,8 +1,8 @@
-//! A public address with a path, such as `https://tools.example.com/countersign`.
+//! Support for a public URL with a base path, such as `https://tools.example.com/countersign`.
 //!
-//! Within the server every address begins at the root, and only this module knows the path. It takes the path off
-//! requests, unless the proxy in front has done so, and puts it before the server's own addresses in answers. So pages,
-//! forms and redirects are written as if there were no path.
+//! All URLs inside the server are relative to the root, and only this module handles the base path. It strips the base
+//! path from requests, unless a reverse proxy already has, and adds it to the server's own URLs in responses. Pages,
+//! forms and redirects can therefore ignore the base path.
 
 use std::sync::Arc;
 
@@ -18,12 +18,12 @@ use tower::ServiceBuilder;
 
 use crate::config::Config;
 
-/// The attributes that hold an address.
+/// HTML attributes that contain a URL.
 const LINKS: [&str; 4] = ["href", "src", "action", "formaction"];
-/// The elements that hold text and no elements.
+/// HTML elements whose content is raw text, not markup.
 const TEXTS: [&str; 4] = ["script", "style", "textarea", "title"];
 
-/// The site below `path` as well as at the root.
+/// Serves `site` under the base path as well as at the root.
 pub fn below(path: &str, site: Router) -> Router {
     if path.is_empty() {
         return site;
@@ -33,7 +33,7 @@ pub fn below(path: &str, site: Router) -> Router {
     Router::new().fallback_service(site)
 }
 
-/// A request as if the site were at the root.
+/// Strips the base path from the request's URI and `Referer` header.
 fn arriving(path: &str, mut request: Request) -> Request {
     if let Some(uri) = without(path, request.uri()) {
         *request.uri_mut() = uri;
@@ -46,13 +46,13 @@ fn arriving(path: &str, mut request: Request) -> Request {
     request
 }
 
-/// The address without the path that it begins with, if it does.
+/// Strips the base path from `uri`. Returns `None` if `uri` doesn't start with the base path.
 fn without(path: &str, uri: &Uri) -> Option<Uri> {
     let rest = uri.path_and_query()?.as_str().strip_prefix(path)?;
     let rest = match rest.bytes().next() {
         Some(b'/') => rest.parse().ok()?,
         None | Some(b'?') => format!("/{rest}").parse().ok()?,
-        // `/countersigned` is another page.
+        // Match whole segments only: `/countersigned` isn't under `/countersign`.
         Some(_) => return None,
     };
     let mut parts = uri.clone().into_parts();
@@ -60,7 +60,7 @@ fn without(path: &str, uri: &Uri) -> Option<Uri> {
     Uri::from_parts(parts).ok()
 }
 
-/// Puts the path before every address of the server in an answer.
+/// Middleware that adds the base path to the server's own URLs in a response.
 pub async fn answer(State(config): State<Arc<Config>>, request: Request, next: Next) -> Response {
     let path = config.public_path();
     if path.is_empty() {
@@ -89,7 +89,7 @@ pub async fn answer(State(config): State<Arc<Config>>, request: Request, next: N
     Response::from_parts(parts, Body::from(rewrite(path, &String::from_utf8_lossy(&body))))
 }
 
-/// Redirects and cookies.
+/// Adds the base path to the `Location` header and to cookie paths.
 fn headers(path: &str, headers: &mut HeaderMap) {
     let rewrite = |value: &mut HeaderValue, with: &dyn Fn(&str) -> String| {
         if let Some(new) = value.to_str().ok().and_then(|old| HeaderValue::from_str(&with(old)).ok()) {
@@ -107,26 +107,27 @@ fn headers(path: &str, headers: &mut HeaderMap) {
     }
 }
 
-/// Whether an address is one of the server that lacks the path.
+/// Returns whether `url` is a root-relative URL that lacks the base path.
 fn is_own(path: &str, address: &str) -> bool {
     let has_path = address.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?', '#']));
     address.starts_with('/') && !address.starts_with("//") && !has_path
 }
 
-/// JSON that leads to the REST interface or its description.
+/// Adds the base path to `/api/` URLs in problem details and in the OpenAPI document.
 fn document(path: &str, json: &str) -> String {
     ["type", "url"].into_iter().fold(json.to_owned(), |json, field| {
         json.replace(&format!(r#""{field}":"/api/"#), &format!(r#""{field}":"{path}/api/"#))
     })
 }
 
-/// A part of a page, as server functions give it to open pages: HTML in a JSON string. Every other answer stays.
+/// Rewrites an HTML fragment that a server function returns as a JSON string. Any other response is left unchanged.
 fn part(path: &str, json: &str) -> String {
     let html = serde_json::from_str::<String>(json).map(|html| page(path, &html));
     html.and_then(|html| serde_json::to_string(&html)).unwrap_or_else(|_| json.to_owned())
 }
 
-/// A page. Its scripts learn of the path, too: the wasm calls server functions by itself.
+/// Adds the base path to a page's links. Also passes the base path to scripts, because the wasm calls server functions
+/// itself.
 fn page(path: &str, html: &str) -> String {
     let mut page = String::with_capacity(html.len() + html.len() / 16);
     let mut rest = html;
@@ -141,7 +142,8 @@ fn page(path: &str, html: &str) -> String {
             page.push_str(&format!(r#" data-base="{path}">"#));
         } else if TEXTS.contains(&name) {
             let (text, after) = rest.split_at(rest.find(&format!("</{name}")).unwrap_or(rest.len()));
-            // Leptos names the folder of its files in a script: nothing else, the root, then the folder.
+            // Leptos's hydration script passes the site root (an empty string) and the asset folder as arguments.
+            // Replace the root.
             let text = if name == "script" {
                 text.replace(r#"("", "pkg""#, &format!(r#"("{path}", "pkg""#))
             } else {
@@ -155,12 +157,13 @@ fn page(path: &str, html: &str) -> String {
     page
 }
 
-/// The page about the REST interface, which names its address in the text.
+/// Rewrites the API reference page, which also shows the API's base URL in its text.
 fn reference(path: &str, html: &str) -> String {
     page(path, html).replace("<code>/api/v1</code>", &format!("<code>{path}/api/v1</code>"))
 }
 
-/// Where the tag ends with which a text begins; after the first character where that begins none.
+/// Returns the byte offset just past the tag at the start of `text`, or 1 if the leading `<` doesn't start an opening
+/// tag.
 fn end_of_tag(text: &str) -> usize {
     if !text[1..].starts_with(|char: char| char.is_ascii_alphabetic()) {
         return 1;
@@ -173,7 +176,7 @@ fn end_of_tag(text: &str) -> usize {
     end.map_or(text.len(), |end| end + 1)
 }
 
-/// A tag with the path before the addresses in its attributes.
+/// Adds the base path to the URLs in a tag's attributes.
 fn links(path: &str, tag: &str) -> String {
     LINKS.into_iter().fold(tag.to_owned(), |tag, name| {
         let start = format!(r#" {name}=""#);

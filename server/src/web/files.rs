@@ -1,4 +1,4 @@
-//! The built files and the public ones, compressed beforehand where the build did so.
+//! Serves built assets and public files, using precompressed versions if the build created them.
 
 use std::collections::HashSet;
 use std::fs;
@@ -19,12 +19,12 @@ use tower_http::set_header::SetResponseHeaderLayer;
 use crate::site;
 use crate::site::inside::{FILES, Inside};
 
-/// For what has another address once it changes.
+/// The `Cache-Control` value for files whose URL changes with their content.
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
-/// For what keeps its address.
+/// The `Cache-Control` value for files with a fixed URL.
 const A_DAY: &str = "public, max-age=86400";
 
-/// Styles and wasm. Their names hold a hash of what is in them, so they never change.
+/// Serves the styles and wasm. Their file names include a content hash, so browsers can cache them forever.
 pub fn built(options: &LeptosOptions) -> MethodRouter {
     let folder: &str = &options.site_pkg_dir;
     if site::is_inside(options) {
@@ -35,7 +35,7 @@ pub fn built(options: &LeptosOptions) -> MethodRouter {
 
 fn cached<B: Backend>(files: ServeDir<DefaultServeDirFallback, B>, for_ever: bool) -> MethodRouter {
     let keep = move |answer: &Response<ServeFileSystemResponseBody>| {
-        // During an update, another server may have the file that is missing here.
+        // Don't cache a 404. During a rolling update, another server might have the file.
         let keep = if for_ever && is_there(answer.status()) { FOR_EVER } else { "no-cache" };
         Some(HeaderValue::from_static(keep))
     };
@@ -49,10 +49,11 @@ fn is_there(status: StatusCode) -> bool {
     status.is_success() || status == StatusCode::NOT_MODIFIED
 }
 
-/// What the scripts among the public files may do as workers, which have no page whose policy would count: ask this server.
+/// The Content Security Policy for public scripts that run as workers, which don't inherit a page's policy. Workers can
+/// only connect to this server.
 const WORKER_POLICY: &str = "default-src 'none'; connect-src 'self'; frame-ancestors 'none'";
 
-/// Fonts, icons and the like at the root; for what is not there, `missing` answers.
+/// Serves fonts, icons and other public files at the root. `fallback` handles all other paths.
 pub fn public(options: &LeptosOptions, missing: MethodRouter) -> MethodRouter {
     if site::is_inside(options) {
         let links = FILES.iter().filter_map(|(name, _, text)| Some(versioned(name, str::from_utf8(text).ok()?)));
@@ -67,7 +68,8 @@ pub fn public(options: &LeptosOptions, missing: MethodRouter) -> MethodRouter {
     guarded(ServeDir::new(root), links.collect(), missing)
 }
 
-/// `links` are those of this server's pages: names with versions.
+/// Adds cache and CSP headers to public files. `versioned_urls` are the file URLs, with versions, that this server's
+/// pages link to.
 fn guarded<B: Backend>(
     files: ServeDir<DefaultServeDirFallback, B>,
     links: HashSet<String>,
@@ -78,7 +80,8 @@ fn guarded<B: Backend>(
         let link = request.uri().path_and_query().map_or("", PathAndQuery::as_str).trim_start_matches('/');
         let keep = match request.uri().query() {
             Some(_) if links.contains(link) => FOR_EVER,
-            // During an update, the page can be another server's, which has another version of this file.
+            // During a rolling update, the page can come from a server with another version of this file. Don't cache
+            // ours under that URL.
             Some(query) if query.starts_with("v=") => "no-store",
             _ => A_DAY,
         };

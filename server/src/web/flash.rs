@@ -1,4 +1,4 @@
-//! The flash in the session: put by a post, taken by the next page.
+//! Flash messages: a form post stores one in the session, and the next page removes and shows it.
 
 use app::form::{Flash, Refusal};
 use tower_sessions::Session;
@@ -6,38 +6,39 @@ use tower_sessions::session::Error;
 
 const KEY: &str = "flash";
 
-/// Keeps `flash` for the next page. A session store that fails loses the notice, not the request.
+/// Stores `flash` for the next page. If the session store fails, the flash is lost, but the request still succeeds.
 pub async fn put(session: &Session, flash: &Flash) {
     if let Err(error) = session.insert(KEY, flash).await {
-        tracing::error!(%error, "the flash couldn't be saved");
+        tracing::error!(%error, "failed to save the flash message");
     }
 }
 
-/// Adds forms that the reader submitted when they were logged out, for the page that is about to be rendered.
+/// Adds forms that the user submitted while logged out to the flash, for the page that is about to be rendered.
 pub async fn add_unsent(session: &Session, unsent: Vec<Refusal>) {
     let flash = take(session).await;
     put(session, &Flash { unsent, ..flash }).await;
 }
 
-/// The flash of the last post, once.
+/// Removes and returns the stored flash, or an empty one.
 pub async fn take(session: &Session) -> Flash {
     match remove(session).await {
         Ok(flash) => flash.unwrap_or_default(),
         Err(error) => {
-            tracing::error!(%error, "the flash couldn't be read");
+            tracing::error!(%error, "failed to read the flash message");
             Flash::default()
         }
     }
 }
 
 async fn remove(session: &Session) -> Result<Option<Flash>, Error> {
-    // Removing counts as a change, which is written; most pages have nothing to remove.
+    // Check first, because `remove` marks the session as modified and causes a database write. Most pages have no
+    // flash.
     if session.get_value(KEY).await?.is_none() {
         return Ok(None);
     }
     let flash = session.remove(KEY).await?;
     if session.is_empty().await {
-        // Nobody is signed in, so the session was there for the flash alone.
+        // No one is logged in, so the session existed only to hold the flash.
         session.flush().await?;
     }
     Ok(flash)

@@ -1,7 +1,8 @@
-//! Posts to server functions, from scripts and from plain forms.
+//! Handles posts to server functions, from scripts and from plain HTML forms.
 //!
-//! A script gets the answer itself. A plain form gets a redirect (303): to where the server function
-//! leads when it is done, back to its page when it is refused, with what was typed kept in the session.
+//! A script gets the server function's response. A plain form gets a 303 redirect. On success, it goes to the location
+//! that the server function chose. On failure, it goes back to the form's page, and the submitted values are stored in
+//! the session.
 
 use app::form::{Done, Flash, Refusal};
 use app::session::Visit;
@@ -22,7 +23,7 @@ use super::{flash, unsent};
 use crate::body::whole;
 use crate::router::MAX_BODY;
 
-/// `POST /forms/…`: runs the server function that has this address.
+/// Handles `POST /forms/…` by running the server function registered at that path.
 pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: Request<Body>) -> Response {
     let (mut parts, body) = request.into_parts();
     if get_server_fn_service(parts.uri.path(), Method::POST).is_none() {
@@ -34,14 +35,14 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
     let plain = accepts_html(&parts.headers);
     let Ok(body) = whole(body, if stranger { unsent::MOST } else { MAX_BODY }).await else {
         return match (stranger, plain) {
-            // Whoever has a form of this size wrote it before their session ended.
+            // A form this large was probably written before the user's session expired, so redirect to the login page.
             (true, true) => Redirect::to(&page::login_address(&back)).into_response(),
             (true, false) => refuse(&logged_out()),
             (false, _) => too_large(&session, plain, form, &back).await,
         };
     };
     if plain {
-        // Leptos then answers as it would a script, and the redirect is left to us.
+        // Request JSON, so that Leptos responds as it would to a script and leaves the redirect to this handler.
         parts.headers.insert(header::ACCEPT, HeaderValue::from_static("application/json"));
     }
 
@@ -61,7 +62,8 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
         flash::put(&session, &left).await;
     }
     match (plain, refused) {
-        // Scripts only ask what a form would do. Kept as well, that could take the place of the form itself.
+        // Don't save a script's post for after the login. Scripts only post previews, which could overwrite the saved
+        // form itself.
         (false, Some(refused)) if refused.status == 401 => refuse(&logged_out()),
         (false, _) => response,
         (true, None) => finished(response, &back),
@@ -78,7 +80,7 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
     }
 }
 
-/// A redirect with the cookies and other headers that the server function set.
+/// Turns a successful server function response into a redirect, and keeps the cookies that the function set.
 fn finished(response: Response, back: &str) -> Response {
     let (parts, _) = response.into_parts();
     let to = parts.headers.get(header::LOCATION).and_then(|to| to.to_str().ok()).unwrap_or(back).to_owned();
@@ -89,7 +91,7 @@ fn finished(response: Response, back: &str) -> Response {
     redirect
 }
 
-/// What the server function refused, if it did; the response then has the refusal's own status.
+/// Extracts the server function's error, if any, and sets the response's status to the error's status.
 async fn refusal(response: Response) -> (Response, Option<Refused>) {
     if !response.headers().contains_key(SERVER_FN_ERROR_HEADER) {
         return (response, None);
@@ -101,7 +103,7 @@ async fn refusal(response: Response) -> (Response, Option<Refused>) {
     (Response::from_parts(parts, Body::from(body)), Some(refused))
 }
 
-/// The answer to a form that is larger than any that can be accepted.
+/// Builds the response to a form that exceeds the body size limit.
 async fn too_large(session: &Session, plain: bool, form: String, back: &str) -> Response {
     let says = t!(pages.too_large, most = PAYLOAD_MOST / 1024 / 1024);
     let refused = Refused::new(413, says);
@@ -113,19 +115,19 @@ async fn too_large(session: &Session, plain: bool, form: String, back: &str) -> 
     Redirect::to(back).into_response()
 }
 
-/// What a script is told when its reader is logged out.
+/// Returns the 401 error that a script gets if the user is logged out.
 fn logged_out() -> Refused {
     Refused::new(401, t!(pages.logged_out))
 }
 
-/// A refusal as scripts read it.
+/// Serializes an error as the JSON response that scripts expect.
 pub(super) fn refuse(refused: &Refused) -> Response {
     let status = StatusCode::from_u16(refused.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     (status, [(header::CONTENT_TYPE, "application/json")], refused.ser()).into_response()
 }
 
-/// The page that the form stands on. What other sites send was refused before, and a proxy may have changed `Host`: so
-/// the path alone counts.
+/// Returns the path and query of the form's page, from `Referer`. The host is ignored, because cross-site posts were
+/// already rejected and a proxy can rewrite `Host`.
 fn back(parts: &Parts) -> String {
     let page = parts.headers.get(header::REFERER).and_then(|page| page.to_str().ok());
     let page = page.and_then(|page| page.parse::<Uri>().ok());
@@ -133,11 +135,11 @@ fn back(parts: &Parts) -> String {
     page::local(path).to_owned()
 }
 
-/// The largest form that is kept for somebody who is not signed in, in bytes: strangers do not fill the database.
+/// The size limit for a form that is stored for an anonymous user, so that anonymous users can't fill the database.
 const MOST_FROM_STRANGERS: usize = 16 * 1024;
 
-/// The fields, without those that must not lie about: passwords, codes, passkeys, and the secrets of one-time addresses.
-/// Nothing of a form that is larger than `most` bytes.
+/// Returns the submitted fields that are safe to store, which excludes passwords, codes, passkeys and the secrets of
+/// one-time links. Returns no fields if the body exceeds `max_bytes`.
 fn typed(body: &Bytes, most: usize) -> Vec<(String, String)> {
     if body.len() > most {
         return Vec::new();
@@ -147,7 +149,7 @@ fn typed(body: &Bytes, most: usize) -> Vec<(String, String)> {
     form_urlencoded::parse(body).into_owned().filter(|(name, _)| !secret(name)).collect()
 }
 
-/// Whether a person reads the answer, and not a script.
+/// Returns whether the client accepts HTML, which distinguishes a browser navigation from a script.
 pub(super) fn accepts_html(headers: &HeaderMap) -> bool {
     headers
         .get(header::ACCEPT)

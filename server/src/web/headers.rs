@@ -1,4 +1,4 @@
-//! Headers that every response carries.
+//! Security headers for every response.
 
 use std::sync::Arc;
 
@@ -9,7 +9,8 @@ use axum::response::Response;
 use crate::config::Config;
 
 const ALWAYS: [(HeaderName, &str); 6] = [
-    // For responses that are no page: they need nothing, so they may load nothing. Pages bring their own.
+    // This default applies to responses other than pages, which don't need to load anything. Pages set their own
+    // policy.
     (header::CONTENT_SECURITY_POLICY, "default-src 'none'; frame-ancestors 'none'"),
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     (header::X_FRAME_OPTIONS, "DENY"),
@@ -18,7 +19,7 @@ const ALWAYS: [(HeaderName, &str); 6] = [
     (HeaderName::from_static("permissions-policy"), "camera=(), geolocation=(), microphone=()"),
 ];
 
-/// Adds the security headers; what a handler set itself stays.
+/// Adds the security headers, except for any that the handler already set.
 pub async fn secure<B>(State(config): State<Arc<Config>>, mut response: Response<B>) -> Response<B> {
     let https = config.is_https().then_some((header::STRICT_TRANSPORT_SECURITY, "max-age=31536000"));
     for (name, value) in ALWAYS.into_iter().chain(https) {

@@ -1,4 +1,4 @@
-//! Whether the process lives, and whether it can do its work.
+//! Liveness and readiness probes.
 
 use std::time::Duration;
 
@@ -9,13 +9,13 @@ use service::store::Store;
 
 use crate::state::AppState;
 
-/// `GET /healthz`: it does, if this answers.
+/// Handles `GET /healthz`. Any response shows that the process is alive.
 pub async fn alive() -> &'static str {
     "ok\n"
 }
 
-/// `GET /readyz`: 200 when the database answers, has room, and its schema is the one this program knows; 503
-/// otherwise, and while the process is ending. It answers within a second.
+/// Handles `GET /readyz` within one second. Returns 200 if the database responds, has free space and has no pending
+/// migrations. Returns 503 otherwise, and during shutdown.
 pub async fn ready(State(state): State<AppState>) -> (StatusCode, &'static str) {
     if state.closing.is_cancelled() {
         return (StatusCode::SERVICE_UNAVAILABLE, "closing\n");
@@ -27,12 +27,11 @@ pub async fn ready(State(state): State<AppState>) -> (StatusCode, &'static str) 
     }
 }
 
-/// How long the database has to answer.
 const PATIENCE: Duration = Duration::from_millis(900);
 
 const AWAY: &str = "the database does not answer\n";
 
-/// What keeps the database from doing its work, if anything.
+/// Checks that the database is reachable, migrated and not full. The error is the body of the 503 response.
 async fn look(store: &Store) -> Result<(), &'static str> {
     let away = |error: service::Error| {
         error.log("failed the readiness check");
@@ -43,7 +42,7 @@ async fn look(store: &Store) -> Result<(), &'static str> {
         Ok(0) => {}
         Ok(_) => return Err("the database is not up to date\n"),
         Err(error) => {
-            tracing::error!(%error, "the migrations could not be read");
+            tracing::error!(%error, "failed to read the migrations");
             let is_outage = matches!(Error::from(error), Error::Unavailable(_));
             return Err(if is_outage { AWAY } else { "the database's migrations cannot be read\n" });
         }

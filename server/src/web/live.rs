@@ -1,5 +1,4 @@
-//! What open pages follow: server-sent events, or the same in one answer for who cannot hold a
-//! connection open.
+//! Live updates for open pages: server-sent events, or a single JSON response for clients that poll instead.
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -19,36 +18,36 @@ use service::live::{Follow, news, sequence};
 use service::{Caller, Error, System};
 use tokio_util::sync::CancellationToken;
 
-/// How often something is sent when nothing happens, so that nobody between takes the connection for
-/// dead, and how often the reader's session is looked at.
+/// The interval for keep-alive comments, which stop proxies from closing an idle connection. The user's session is
+/// rechecked at least this often.
 const BEAT: Duration = Duration::from_secs(15);
 
-/// How long a browser waits before it connects again.
+/// The time that a browser waits before it reconnects.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// What a browser sends when it connects again: where it was.
+/// The header in which a reconnecting browser sends the id of the last event that it received.
 const LAST_EVENT: HeaderName = HeaderName::from_static("last-event-id");
 
-/// The page that asks.
+/// The query parameters that an open page sends to `/live`.
 #[derive(Debug, Deserialize)]
 pub struct Page {
-    /// The sequence of the last event that the page knows; from now on, where absent.
+    /// The sequence number of the last event that the page has seen. If absent, only future events are sent.
     since: Option<i64>,
-    /// The member who reads the page; whoever is signed in, where absent. Someone else may have signed in to the same
-    /// browser since, or the reader may have opened another organization.
+    /// The member that the page was rendered for. Defaults to the logged-in member. The two differ if someone else has
+    /// since logged in with the same browser, or if the user switched organizations.
     member: Option<MemberId>,
 }
 
 impl Page {
-    /// The member who is signed in, if the page is theirs.
+    /// Returns the logged-in member. Fails with [`Error::Unauthenticated`] if the page was rendered for another member.
     async fn caller(&self, visit: &Visit) -> Result<Caller, Error> {
         let caller = visit.caller().await?;
         if self.member.is_none_or(|member| member == caller.member) { Ok(caller) } else { Err(Error::Unauthenticated) }
     }
 }
 
-/// `GET /live`: what happens to requests, and the reader's numbers. With `Accept: text/event-stream` as it
-/// happens, resuming after `Last-Event-ID` or `?since=`; otherwise what happened since, as JSON.
+/// Handles `GET /live`, which reports request events and the user's counters. With `Accept: text/event-stream`, streams
+/// updates, resuming after `Last-Event-ID` or `?since=`. Otherwise, returns the updates since that event as JSON.
 pub async fn follow(
     State(system): State<System>,
     State(closing): State<CancellationToken>,
@@ -80,12 +79,12 @@ async fn once(system: &System, visit: &Visit, page: Page) -> Result<Response, Er
 async fn stream(system: System, closing: CancellationToken, visit: Visit, page: Page) -> Result<Response, Error> {
     let follow = Follow::since(system, page.caller(&visit).await?, page.since).await?;
     let stream = Sse::new(told(follow, visit, closing));
-    // Proxies that gather answers would keep the news to themselves.
+    // Disable proxy buffering, which would hold back events.
     let unbuffered = (HeaderName::from_static("x-accel-buffering"), HeaderValue::from_static("no"));
     Ok(([unbuffered, (header::CACHE_CONTROL, HeaderValue::from_static("no-store"))], stream).into_response())
 }
 
-/// The news of one reader, until they are signed out or the process is about to end.
+/// Streams one user's updates until the user is logged out or the server shuts down.
 fn told(
     follow: Follow,
     visit: Visit,
@@ -100,7 +99,7 @@ fn told(
             Ok(Some(news)) => event(&news),
             Ok(None) => Event::default().comment("nothing new"),
             Err(Error::Unauthenticated) => return None,
-            // The browser connects again, and goes on where it was.
+            // End the stream. The browser reconnects and resumes after its last event.
             Err(error) => {
                 error.log("failed to send live updates");
                 return None;

@@ -1,4 +1,4 @@
-//! The files beside the manual's pages: images, and recipes to copy.
+//! Serves the files that the manual's pages link to: images, and example configuration files (recipes).
 
 use app::manual::{FILES, File};
 use axum::Router;
@@ -7,16 +7,16 @@ use axum::routing::get;
 
 use crate::state::AppState;
 
-/// A route for each file.
+/// Builds a router with a route for each file.
 pub fn files() -> Router<AppState> {
     FILES.iter().fold(Router::new(), |router, file| {
-        // After an update, nobody copies a recipe of the version before.
+        // Use `no-cache`, so that no one copies an outdated recipe after an upgrade.
         let headers = [(header::CONTENT_TYPE, kind(file)), (header::CACHE_CONTROL, "no-cache")];
         router.route(&file.address(), get(move || async move { (headers, file.bytes) }))
     })
 }
 
-/// Recipes are text, whatever their names say, so that browsers show them.
+/// Recipes are served as plain text regardless of their extension, so that browsers display them.
 fn kind(file: &File) -> &'static str {
     if file.path.ends_with(".png") { "image/png" } else { "text/plain; charset=utf-8" }
 }

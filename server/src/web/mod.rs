@@ -1,4 +1,4 @@
-//! What browsers ask for: pages, forms, files.
+//! Handlers and middleware for browsers: pages, forms and static files.
 
 pub mod account;
 pub mod base;

@@ -1,4 +1,4 @@
-//! What people and programs are told while the database can't read or keep their session.
+//! Middleware that returns clear errors while a database outage prevents loading or saving sessions.
 
 use app::Refused;
 use app::session::Who;
@@ -14,7 +14,8 @@ use super::forms;
 use crate::rest::problem::Problem;
 use crate::sessions;
 
-/// Ends a request whose session can't be read: everything behind would wait for the database again.
+/// Fails the request early if an outage prevents loading its session. Otherwise, every later query would wait for the
+/// database again.
 pub async fn look_first(session: Session, request: Request, next: Next) -> Response {
     if session.get_value(Who::KEY).await.is_err() && sessions::outage().is_some() {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
@@ -22,15 +23,15 @@ pub async fn look_first(session: Session, request: Request, next: Next) -> Respo
     next.run(request).await
 }
 
-/// Says what is wrong with the database where that led to an error. The layer of the sessions can't: where it can't keep
-/// one, it answers 500 without a word.
+/// Replaces a 500 response caused by a database outage with an error that explains the outage. The session layer only
+/// returns an empty 500 if it can't save a session.
 pub async fn tell(request: Request, next: Next) -> Response {
     let is_rest = request.uri().path().starts_with("/api/");
     let plain = forms::accepts_html(request.headers());
     let ((response, outage), kept) = answering(sessions::watched(next.run(request))).await;
     let outage = outage.filter(|_| response.status() == StatusCode::INTERNAL_SERVER_ERROR);
     let error = match (kept, outage) {
-        // What the answer was made of never came to be.
+        // The response was based on writes that failed to commit, so discard it.
         (Err(lost), _) => lost,
         (Ok(()), Some(outage)) => Error::Unavailable(outage),
         (Ok(()), None) => return response,

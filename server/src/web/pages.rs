@@ -1,4 +1,4 @@
-//! Pages: one whole HTML document an answer.
+//! Server-side rendering of pages. Each response is a complete HTML document.
 
 use std::any::Any;
 
@@ -17,10 +17,10 @@ use super::{flash, shortcuts, theme, unsent};
 use crate::site;
 use crate::state::AppState;
 
-/// What `public/live.js` sends when it asks for an open page anew.
+/// The header that `public/live.js` sends when it refetches an open page.
 const LIVE: HeaderName = HeaderName::from_static("x-live");
 
-/// `GET` of any page of the site map, also of one that is not there.
+/// Handles `GET` for every page, including the 404 page.
 pub async fn show(
     State(state): State<AppState>,
     visit: Visit,
@@ -44,11 +44,12 @@ pub async fn show(
     render(&session, &cookies, request, provide, move || app::shell::shell(options.clone())).await
 }
 
-/// The pages whose filter stands in the address. Elsewhere an empty field may hold the place of another one.
+/// Pages whose filters are in the query string. On other pages, empty parameters must stay, because their position can
+/// matter.
 const FILTERED: [&str; 4] = ["/approvals", "/audit", "/break-glass", "/settings/members"];
 
-/// The address of a filtered page without the parameters that have no value, where it has any: its form sends its empty
-/// fields as well, and nobody wants to share those.
+/// Returns the URL of a filtered page without its empty parameters, or `None` if it has none. Filter forms submit their
+/// empty fields too, which would clutter shared links.
 fn without_empty(uri: &Uri) -> Option<String> {
     let query = uri.query().filter(|_| FILTERED.contains(&uri.path()))?;
     let kept = query.split('&').filter(|part| part.split_once('=').is_none_or(|(_, value)| !value.is_empty()));
@@ -60,7 +61,8 @@ fn without_empty(uri: &Uri) -> Option<String> {
     Some(if kept.is_empty() { path.to_owned() } else { format!("{path}?{kept}") })
 }
 
-/// Renders a document as a whole, with the flash, the reader's choices and what `provide` provides in its context.
+/// Renders a complete document. Its Leptos context has the flash, the user's theme and shortcut settings, and anything
+/// that `provide` adds.
 pub async fn render<V: IntoView + 'static>(
     session: &Session,
     cookies: &Cookies,
@@ -68,7 +70,7 @@ pub async fn render<V: IntoView + 'static>(
     provide: impl Fn() + Clone + Send + Sync + 'static,
     document: impl Fn() -> V + Clone + Send + Sync + 'static,
 ) -> Response {
-    // A page that is only asked for what changed on it shows no notice: that waits for the page it belongs to.
+    // A live refresh doesn't show the flash, so leave it in the session for the next full page load.
     let flash = if request.headers().contains_key(LIVE) { Flash::default() } else { flash::take(session).await };
     let theme = theme::chosen(cookies);
     let shortcuts = shortcuts::chosen(cookies);
@@ -84,7 +86,7 @@ pub async fn render<V: IntoView + 'static>(
     response
 }
 
-/// The answer when a handler panics. What it said is logged, never shown.
+/// Builds the response for a handler that panicked. The panic message is logged, never shown.
 pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
     let said = panic
         .downcast_ref::<String>()
@@ -95,7 +97,7 @@ pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
     (StatusCode::INTERNAL_SERVER_ERROR, t!(pages.went_wrong)).into_response()
 }
 
-/// Takes the scripts out of a page on which nothing would react, or that has no wasm: it is complete without them.
+/// Removes the hydration scripts if the page has no islands or the build has no wasm. Such a page works without them.
 async fn without_idle_scripts(response: Response) -> Response {
     let (mut parts, body) = response.into_parts();
     let Ok(bytes) = to_bytes(body, usize::MAX).await else {
@@ -109,15 +111,17 @@ async fn without_idle_scripts(response: Response) -> Response {
     Response::from_parts(parts, Body::from(html))
 }
 
-/// Leptos starts the wasm once the browser is idle. Chromium sometimes never reports that, so the wait gets a timeout.
+/// Adds a timeout to Leptos's wait for an idle browser before it starts the wasm. Chromium sometimes never fires the
+/// idle callback.
 fn with_hydration_timeout(html: &str) -> String {
     html.replacen("requestIdleCallback(c)", "requestIdleCallback(c, { timeout: 200 })", 1)
 }
 
-/// Cuts what `HydrationScripts` wrote (from its first preload to the end of its script), and what
-/// Leptos adds after the document for resources to wake up from.
+/// Removes the output of `HydrationScripts` (from its first preload link to the end of its script), and the resource
+/// data that Leptos appends after the document.
 ///
-/// With `keep_links`, the preloads stay in a template, where they load nothing. `public/prefetch-wasm.js` reads them.
+/// With `keep_links`, the preload links stay inside a `<template>`, where they load nothing. `public/prefetch-wasm.js`
+/// reads them.
 fn strip_scripts(html: &str, keep_links: bool) -> String {
     let document = html.find("</html>").map_or(html, |end| &html[..end + "</html>".len()]);
     let cut = document.find("<link rel=\"modulepreload\"").and_then(|start| {

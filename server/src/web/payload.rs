@@ -1,4 +1,4 @@
-//! All of a payload, as a file.
+//! Downloads a request's complete payload as a file.
 
 use app::components::payload::Turn;
 use app::session::Visit;
@@ -11,16 +11,18 @@ use governance::ids::RequestId;
 use serde::Deserialize;
 use service::{Error, requests};
 
-/// Which text of a payload.
+/// Query parameters that select the version of the payload to download.
 #[derive(Deserialize)]
 pub struct Which {
-    /// `before` for what stood there before.
+    /// Set to `before` to download the previous version that the payload replaces.
     side: Option<String>,
 }
 
-/// `GET /approvals/{id}/payload`: the bytes that the digest is of (a text as it was sent, JSON in its canonical form),
-/// or with `?side=before` what stood there before. Always a download of plain text, so that no browser takes it for a
-/// page. Whoever may see the request may have it; others get 404.
+/// Handles `GET /approvals/{id}/payload`. Returns the exact bytes that the digest covers: text as submitted, or JSON in
+/// canonical form. With `?side=before`, returns the previous version.
+///
+/// The response is always a plain-text attachment, so that browsers never render it as a page. Users who can't see the
+/// request get 404.
 pub async fn download(
     visit: Visit,
     Path(id): Path<String>,
@@ -49,6 +51,7 @@ pub async fn download(
     }
 }
 
+/// Returns the download's file name and contents.
 async fn file(visit: &Visit, id: &str, before: bool) -> Result<(String, Vec<u8>), Refused> {
     let caller = visit.caller().await?;
     let id: RequestId = id.parse().map_err(|_| Error::NotFound(t!(problems.request)))?;
@@ -56,7 +59,7 @@ async fn file(visit: &Visit, id: &str, before: bool) -> Result<(String, Vec<u8>)
     let turn = Turn::wait(large).await?;
     let (number, payload) = requests::payload(visit.system(), &caller, id).await?;
     let payload = payload.ok_or(Error::NotFound(t!(problems.payload)))?;
-    // Canonical form of a large JSON takes a while.
+    // Canonicalizing a large JSON payload is slow, so run it on another thread.
     let bytes = move || {
         let bytes = if before { payload.before_bytes() } else { Some(payload.bytes()) };
         bytes.map(|bytes| (ending(&payload), bytes.into_owned()))

@@ -1,4 +1,4 @@
-//! Whether pages listen to single keys: remembered in a cookie.
+//! The setting that turns single-key keyboard shortcuts on or off, stored in a cookie.
 
 use app::components::shell::Shortcuts;
 use app::page::local;
@@ -11,7 +11,7 @@ use tower_cookies::{Cookie, Cookies};
 
 const NAME: &str = "shortcuts";
 
-/// The form of the account page.
+/// The keyboard shortcuts form on the account page.
 #[derive(Deserialize)]
 pub struct Choice {
     shortcuts: String,
@@ -19,7 +19,7 @@ pub struct Choice {
     return_to: String,
 }
 
-/// `POST /shortcuts`: remembers the choice and leads back. Anything but `off` means on.
+/// Handles `POST /shortcuts` by saving the setting and redirecting back. Any value other than `off` means on.
 pub async fn choose(cookies: Cookies, Form(choice): Form<Choice>) -> Redirect {
     let shortcuts = Shortcuts::from_key(&choice.shortcuts);
     let lasts = if shortcuts == Shortcuts::default() { Duration::ZERO } else { Duration::days(365) };
@@ -29,7 +29,6 @@ pub async fn choose(cookies: Cookies, Form(choice): Form<Choice>) -> Redirect {
     Redirect::to(local(&choice.return_to))
 }
 
-/// The reader's choice.
 pub fn chosen(cookies: &Cookies) -> Shortcuts {
     cookies.get(NAME).map(|cookie| Shortcuts::from_key(cookie.value())).unwrap_or_default()
 }

@@ -1,5 +1,5 @@
-//! Logging in with a provider: there and back again. For someone who is logged in, the same way links their account, or
-//! proves that they are there. Whatever goes wrong is shown on the page where the way began.
+//! Handlers for single sign-on: the redirect to a provider, and its callback. For a logged-in user, the same flow links
+//! a provider account or confirms their identity. Errors are shown on the page that started the flow.
 
 use app::form::{Farewell, Flash, Refusal, action};
 use app::server_functions::accounts::LogIn;
@@ -22,27 +22,27 @@ use crate::config::Config;
 use crate::single_sign_on::{Answer, Failure, Prompt, Provider, Question};
 use crate::state::AppState;
 
-/// How long a login at a provider can take.
+/// The time that a user has to complete a login at the provider.
 const LASTS: TimeDelta = TimeDelta::minutes(15);
-/// How many logins can be on their way in one browser; older ones make way.
+/// The maximum number of pending logins per browser. The oldest are dropped first.
 const MOST: usize = 5;
-/// Where a session notes that its last account was refused, so that the provider is asked for another.
+/// The session key that marks the last provider account as refused, so that the next login prompts for another account.
 const ACCOUNT_REFUSED: &str = "provider-account-refused";
-/// The most characters of a provider's error that are logged.
+/// The length at which a provider's error is truncated in the log.
 const MAX_ERROR_CHARS: usize = 500;
 
-/// Why someone goes to a provider.
+/// The reason for redirecting a user to a provider.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 enum Purpose {
     #[default]
     LogIn,
-    /// They are logged in, and have no account there yet.
+    /// A logged-in user links their account at the provider for the first time.
     Link,
-    /// They are logged in, and prove that it's them.
+    /// A logged-in user confirms their identity.
     Confirm,
 }
 
-/// Where a login begins, and what it is for.
+/// The query parameters that say how to continue after the login.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Aim {
@@ -52,14 +52,17 @@ pub struct Aim {
     invitation: Option<String>,
 }
 
-/// A login on its way, as the session keeps it.
+/// A pending login, as stored in the session.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Attempt {
     issuer: String,
+    /// The values that are needed to verify the callback.
     question: Question,
+    /// The page to open, and any invitation to accept, after the login.
     aim: Aim,
     #[serde(default)]
     purpose: Purpose,
+    /// The time at which the login started.
     at: Timestamp,
 }
 
@@ -67,12 +70,13 @@ impl Attempt {
     const KEY: &str = "provider-logins";
 }
 
-/// With which account somebody logged in, as the session keeps it.
+/// A completed single sign-on, as stored in the session.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Entered {
     issuer: String,
+    /// The ID token, which is sent to the provider as a hint on logout.
     token: String,
-    /// The session ends some hours after this.
+    /// The time of the login. The session expires a configured number of hours later.
     at: Option<Timestamp>,
 }
 
@@ -80,7 +84,7 @@ impl Entered {
     const KEY: &str = Visit::PROVIDER;
 }
 
-/// What a provider adds to the address to which it sends people back.
+/// The query parameters of the provider's redirect to the callback URL.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub struct Back {
@@ -88,11 +92,11 @@ pub struct Back {
     code: Option<String>,
     error: Option<String>,
     error_description: Option<String>,
-    /// The provider, where it says who it is (RFC 9207).
+    /// The provider's issuer, if the provider sends it (RFC 9207).
     iss: Option<String>,
 }
 
-/// `GET /login/with/{provider}`: sends people to a provider.
+/// Handles `GET /login/with/{provider}` by redirecting the user to the provider.
 pub async fn begin(
     State(state): State<AppState>,
     visit: Visit,
@@ -131,7 +135,7 @@ async fn purpose(visit: &Visit, provider: &str, aim: &Aim) -> Result<Purpose, Er
     Ok(if is_linked { Purpose::Confirm } else { Purpose::Link })
 }
 
-/// Returns who is logged in, unless they were deactivated everywhere since.
+/// Returns the current login, unless the user has since been deactivated in every organization.
 async fn holder(visit: &Visit) -> Option<LoginId> {
     match visit.caller().await {
         Ok(_) | Err(Error::SecondFactorMissing) => visit.login().await.ok(),
@@ -139,7 +143,7 @@ async fn holder(visit: &Visit) -> Option<LoginId> {
     }
 }
 
-/// `GET /login/callback`: logs in whom a provider sends back.
+/// Handles `GET /login/callback` by completing the login that the provider redirected back from.
 pub async fn finish(
     State(state): State<AppState>,
     visit: Visit,
@@ -156,6 +160,7 @@ pub async fn finish(
     }
 }
 
+/// Verifies the provider's response, then logs the user in or links the provider account.
 async fn entered(
     state: &AppState,
     visit: &Visit,
@@ -168,7 +173,7 @@ async fn entered(
     let Some(code) = back.code else {
         let [error, description] = [back.error, back.error_description]
             .map(|text| String::from_iter(text.unwrap_or_default().chars().take(MAX_ERROR_CHARS)));
-        tracing::warn!(provider = name, error, description, "a provider didn't log someone in");
+        tracing::warn!(provider = name, error, description, "a provider returned no authorization code");
         if error == "access_denied" {
             session.insert(ACCOUNT_REFUSED, true).await.map_err(internal)?;
         }
@@ -205,7 +210,7 @@ async fn entered(
     Ok(())
 }
 
-/// Where somebody who logged in with a provider can end their session there, too.
+/// Returns a link to log out at the provider too, if the session began with single sign-on.
 pub async fn farewell(state: &AppState, session: &Session) -> Option<Farewell> {
     let entered: Entered = session.get(Entered::KEY).await.ok()??;
     let provider = state.sign_on.with_issuer(&entered.issuer)?;
@@ -213,23 +218,22 @@ pub async fn farewell(state: &AppState, session: &Session) -> Option<Farewell> {
     Some(Farewell { provider: provider.described().name, address })
 }
 
-/// The address to which providers send people back.
 fn address(config: &Config) -> String {
     format!("{}/login/callback", config.public_url())
 }
 
-/// What went wrong at a provider, for the person who wants to log in. The log has the details.
+/// Logs the details of a provider error, and converts it to an error for the user.
 fn told(provider: &Provider, failure: &Failure) -> Refused {
     let name = provider.described().name;
     tracing::warn!(provider = name, %failure, "a login with a provider failed");
     Refused::new(422, failure.says(&name))
 }
 
-/// Leads back to where the way began, which says why it ended.
+/// Redirects to the page that started the flow, and shows the error there.
 async fn refuse(visit: &Visit, session: &Session, aim: Aim, refused: Refused) -> Redirect {
     let (form, page) = match &aim.invitation {
         Some(secret) => (action::<AcceptInvitation>(), format!("/invitations/{secret}")),
-        // The login page would send them on, without the reason.
+        // The login page would redirect a logged-in user and lose the error, so use the account page.
         None if visit.caller().await.is_ok() => (action::<LogIn>(), "/account#single-sign-on".to_owned()),
         None => (action::<LogIn>(), page::login_address(page::local(&aim.next))),
     };
@@ -237,7 +241,7 @@ async fn refuse(visit: &Visit, session: &Session, aim: Aim, refused: Refused) ->
     Redirect::to(page::local(&page))
 }
 
-/// Shows a refusal on the next page, as that of a form.
+/// Shows an error on the next page, as if submitting `form` had failed.
 async fn show(session: &Session, form: &str, refused: Refused) {
     let refusal = Refusal { form: form.to_owned(), values: Vec::new(), refused };
     flash::put(session, &Flash { refusal: Some(refusal), ..Flash::default() }).await;
@@ -250,7 +254,8 @@ async fn keep(session: &Session, attempt: Attempt) -> Result<(), Refused> {
     session.insert(Attempt::KEY, attempts).await.map_err(internal)
 }
 
-/// The login that an answer belongs to, once: it is kept no longer, whatever becomes of it.
+/// Removes and returns the pending login for `state`, unless it has expired. The removal is saved immediately, so each
+/// `state` works only once.
 async fn take(session: &Session, state: &str, now: Timestamp) -> Option<Attempt> {
     let mut attempts: Vec<Attempt> = session.get(Attempt::KEY).await.ok()??;
     let place = attempts.iter().position(|attempt| attempt.question.state == state)?;

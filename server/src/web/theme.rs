@@ -1,4 +1,5 @@
-//! Light, dark, or as the system says: remembered in a cookie, so that the first paint is right.
+//! The theme setting: light, dark or the system's. It's stored in a cookie, so that the first paint uses the right
+//! theme.
 
 use app::components::shell::Theme;
 use app::page::local;
@@ -11,7 +12,7 @@ use tower_cookies::{Cookie, Cookies};
 
 const NAME: &str = "theme";
 
-/// The theme switch's form.
+/// The form of the theme switcher.
 #[derive(Deserialize)]
 pub struct Choice {
     theme: String,
@@ -19,7 +20,8 @@ pub struct Choice {
     return_to: String,
 }
 
-/// `POST /theme`: remembers the choice and leads back. Anything but light or dark means the system's.
+/// Handles `POST /theme` by saving the setting and redirecting back. Any value other than light or dark selects the
+/// system theme.
 pub async fn choose(cookies: Cookies, Form(choice): Form<Choice>) -> Redirect {
     let theme = Theme::from_key(&choice.theme);
     let lasts = if theme == Theme::System { Duration::ZERO } else { Duration::days(365) };
@@ -28,7 +30,6 @@ pub async fn choose(cookies: Cookies, Form(choice): Form<Choice>) -> Redirect {
     Redirect::to(local(&choice.return_to))
 }
 
-/// The reader's choice.
 pub fn chosen(cookies: &Cookies) -> Theme {
     cookies.get(NAME).map(|cookie| Theme::from_key(cookie.value())).unwrap_or_default()
 }

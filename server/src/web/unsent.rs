@@ -1,4 +1,5 @@
-//! What people write while their session ends: kept in their browser's session until they log in again.
+//! Saves forms that a user submits after their session has expired, and restores them after the next login. The forms
+//! are stored in the browser's anonymous session.
 
 use app::Refused;
 use app::form::{Refusal, Unsent};
@@ -14,16 +15,14 @@ use super::flash;
 use crate::config::Config;
 use crate::sessions::ANONYMOUS;
 
-/// The cookie that says who read the last page.
+/// The cookie that holds the login and organization of the last user who loaded a page.
 const READER: &str = "reader";
-/// The largest form that is kept, in bytes.
 pub const MOST: usize = 1024 * 1024;
-/// How many forms are kept; older ones make way.
+/// The maximum number of saved forms. The oldest are dropped first.
 const FORMS: usize = 4;
-/// How long they are kept.
 const LASTS: TimeDelta = ANONYMOUS;
 
-/// Notes who reads pages in this browser: once their session is over, nothing else says who is writing.
+/// Records the current user in a cookie. After the session expires, only this cookie identifies the author of a form.
 pub async fn note_reader(visit: &Visit, cookies: &Cookies, config: &Config) {
     let (Ok(login), Ok(caller)) = (visit.login().await, visit.caller().await) else { return };
     let reader = format!("{login}.{}", caller.organization);
@@ -33,8 +32,8 @@ pub async fn note_reader(visit: &Visit, cookies: &Cookies, config: &Config) {
     }
 }
 
-/// Keeps what was typed into the form at the address `form` on `page`, in a browser in which a member has read pages:
-/// strangers could fill the database.
+/// Saves the values that were submitted from `page` to the path `form`. Does nothing unless a member has used this
+/// browser, so that anonymous users can't fill the database.
 pub async fn keep(
     visit: &Visit,
     session: &Session,
@@ -44,7 +43,7 @@ pub async fn keep(
     mut values: Vec<(String, String)>,
 ) {
     let Some((login, organization)) = reader(visit, cookies).await.filter(|_| !values.is_empty()) else { return };
-    // The address of a webhook for chat is its secret.
+    // Don't store a webhook's URL, because a chat webhook's URL is its secret.
     values.retain(|(name, _)| !(form.starts_with("/forms/webhooks/") && name == "url"));
     let refused = Refused::new(422, t!(pages.logged_out_before_submit));
     let refusal = Refusal { form: form.to_owned(), values, refused };
@@ -56,20 +55,20 @@ pub async fn keep(
     store(session, kept).await;
 }
 
-/// Gives the page at `address` what its reader typed there, if they are back in time.
+/// Restores the forms that the user submitted from the page at `url`, unless they have expired.
 pub async fn give_back(visit: &Visit, session: &Session, address: &str) {
     let kept = list(session).await;
     if kept.is_empty() {
         return;
     }
-    // Whoever is not logged in yet gets nothing.
+    // Restore nothing until the user is logged in.
     let Ok(login) = visit.login().await else { return };
     let now = visit.system().now();
     let theirs = kept.into_iter().filter(|unsent| unsent.login == login && now - unsent.at < LASTS);
     let (here, elsewhere): (Vec<_>, Vec<_>) = theirs.partition(|unsent| unsent.page == path(address));
     store(session, elsewhere).await;
     let Some(organization) = here.last().map(|unsent| unsent.organization) else { return };
-    // The page belongs to the organization that was open, and logging in may have opened another one.
+    // The form belongs to the organization that was active at the time, and the login might have selected another one.
     if visit.caller().await.is_ok_and(|caller| caller.organization == organization)
         || visit.switch_organization(organization).await.is_ok()
     {
@@ -78,7 +77,7 @@ pub async fn give_back(visit: &Visit, session: &Session, address: &str) {
     }
 }
 
-/// Who read the last page in this browser, if they are still a member.
+/// Returns the last user who loaded a page in this browser, if they are still a member.
 async fn reader(visit: &Visit, cookies: &Cookies) -> Option<(LoginId, OrganizationId)> {
     let cookie = cookies.get(READER)?;
     let (login, organization) = cookie.value().split_once('.')?;
@@ -102,6 +101,6 @@ async fn store(session: &Session, kept: Vec<Unsent>) {
         session.insert(Unsent::KEY, kept).await
     };
     if let Err(error) = stored {
-        tracing::error!(%error, "an unsent form couldn't be saved");
+        tracing::error!(%error, "failed to save an unsent form");
     }
 }

@@ -25,8 +25,8 @@ const HOUR: u64 = 60 * MINUTE;
 
 const RELAY_RETRY_DELAY: Duration = Duration::from_secs(2);
 
-/// Starts all workers. Each finishes its current round once `closing` is cancelled. Old payloads are exported to the folder
-/// `exports` before they are removed.
+/// Starts all workers. Once `shutdown` is cancelled, each worker finishes its current round and stops. Old payloads are
+/// exported to the folder `exports` before they are removed.
 pub fn start(
     system: &System,
     sender: Sender,
@@ -71,7 +71,7 @@ impl Jobs {
         F: Future<Output = Result<T, Error>> + Send,
     {
         let (system, closing, period) = (self.system.clone(), self.closing.clone(), Duration::from_secs(seconds));
-        // Spreads processes that start together over the period.
+        // Stagger the first round, so that processes that start together don't run at the same time.
         let offset = period.mul_f64(f64::from(std::process::id() % 100) / 100.0);
         let mut rounds = interval_at(Instant::now() + offset, period);
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -85,7 +85,7 @@ impl Jobs {
         self.tasks.spawn(run.instrument(tracing::error_span!("job", name)));
     }
 
-    /// Without a transport, the outbox is only purged.
+    /// Spawns the outbox's purge timer and its send loop. Without a transport, only the purge timer runs.
     fn outbox<O: Outbox>(&mut self, outbox: O, transport: Option<&impl Transport<O::Message, Attempt = O::Attempt>>) {
         self.timer(O::NAME, 5 * MINUTE, move |system| async move { outbox.purge(&system).await });
         if let Some(transport) = transport {

@@ -10,21 +10,21 @@ use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
-/// A call that takes longer goes on, but no longer counts towards [`Limits::max_active`].
+/// A call that takes longer than this keeps running, but no longer counts toward [`Limits::max_active`].
 const STALLED_AFTER: Duration = Duration::from_secs(3);
 
 /// Sends messages of type `M` over some protocol.
 pub trait Transport<M>: Clone + Send + Sync + 'static {
     type Attempt;
 
-    /// Sends the message once. It must end within the message's lease.
+    /// Makes one attempt to send the message. The attempt must finish before the message's lease expires.
     fn send(&self, system: &System, message: &M) -> impl Future<Output = Self::Attempt> + Send;
 }
 
-/// Sends due work until `closing` is cancelled, then waits for the calls in flight.
+/// Sends due messages until `shutdown` is cancelled, then waits for the calls in flight.
 ///
-/// Work is leased only once a call can start, so no lease runs out in a queue. Messages that were leased together are sent one
-/// after another.
+/// Messages are leased only when a call can start, so no lease expires while waiting in a queue. Messages that were
+/// leased together are sent one after another.
 #[tracing::instrument(name = "job", level = "error", skip_all, fields(name = O::NAME))]
 pub async fn run<O, T>(outbox: O, transport: T, system: System, closing: CancellationToken)
 where
@@ -84,7 +84,7 @@ where
     }
 }
 
-/// The calls in flight, each with its receiver `R` and the messages `M` that are to follow it.
+/// The calls in flight, each with its receiver `R` and the remaining messages `M` of its lease.
 struct InFlight<R, M> {
     limits: Limits,
     calls: HashMap<Id, (R, M, Instant)>,
@@ -115,7 +115,8 @@ impl<R: Clone + Ord, M> InFlight<R, M> {
         !self.is_busy(receiver) && self.calls.len() < self.limits.max_in_flight && active() < self.limits.max_active
     }
 
-    /// Whether the receiver has used up its share. Polls leave it out, so that its backlog can't crowd out others.
+    /// Returns whether the receiver has reached its limit of concurrent calls. Polls skip a busy receiver, so that its
+    /// backlog can't crowd out others.
     fn is_busy(&self, receiver: &R) -> bool {
         let share = if self.calls.len() < self.limits.max_shared { self.limits.max_per_receiver } else { 1 };
         self.per_receiver.get(receiver).is_some_and(|calls| *calls >= share)

@@ -1,4 +1,4 @@
-//! Removing outdated payloads, each piece after its export.
+//! The worker that exports and then removes payloads that are past their retention period, one batch at a time.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
@@ -7,18 +7,17 @@ use std::path::Path;
 use service::retention::{self, Outdated};
 use service::{Error, System};
 
-/// The file in the folder of the exports that a server locks while it writes there.
+/// The file in the export folder that a server locks while it writes exports.
 const LOCK: &str = ".countersign-payloads.lock";
 
-/// Removes all that is outdated. With a folder, nothing is removed before its export is on disk.
-///
-/// # Errors
-/// The database can't be read or written, the export can't be written, or there is no key to sign it with.
+/// Removes all outdated payloads. With an export folder, a batch is removed only after its export is on disk. Fails if
+/// the export can't be written, or if there is no key to sign it.
 pub async fn run(system: &System, exports: Option<&Path>) -> Result<(), Error> {
     if retention::outdated(system).await?.is_none() {
         return Ok(());
     }
-    // Another server can use the same folder. It would write over an export whose payloads are removed by now.
+    // Lock the folder. Otherwise, another server that shares it could overwrite an export whose payloads are already
+    // removed.
     let _turn = match exports.map(take_turn).transpose()? {
         Some(None) => return Ok(()),
         turn => turn,
@@ -32,7 +31,7 @@ pub async fn run(system: &System, exports: Option<&Path>) -> Result<(), Error> {
     Ok(())
 }
 
-/// Locks the folder for as long as the answer lives; `None` where another server has it.
+/// Locks the folder until the returned file is dropped. Returns `None` if another server holds the lock.
 fn take_turn(folder: &Path) -> Result<Option<File>, Error> {
     let failed = |error: io::Error| Error::internal(format!("{}: {error}", folder.display()));
     let lock = private(&folder.join(LOCK)).map_err(failed)?;
@@ -43,7 +42,7 @@ fn take_turn(folder: &Path) -> Result<Option<File>, Error> {
     }
 }
 
-/// Writes an export beside its place, and puts it there once it's whole.
+/// Writes an export to a temporary file, and renames the file once it's complete.
 async fn export(system: &System, outdated: &Outdated, folder: &Path) -> Result<(), Error> {
     let file = folder.join(outdated.file_name());
     let part = file.with_extension("part");
@@ -55,11 +54,11 @@ async fn export(system: &System, outdated: &Outdated, folder: &Path) -> Result<(
     }
     out.sync_all().map_err(failed)?;
     fs::rename(&part, &file).map_err(failed)?;
-    // The new name must be on disk, too.
+    // Sync the folder, so that the rename is durable too.
     File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)
 }
 
-/// A new file that only its owner can read.
+/// Creates or truncates a file that only its owner can read.
 fn private(path: &Path) -> io::Result<File> {
     use std::os::unix::fs::OpenOptionsExt;
     File::options().write(true).create(true).truncate(true).mode(0o600).open(path)

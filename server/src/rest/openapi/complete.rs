@@ -1,5 +1,5 @@
-//! What all operations have in common, and what is therefore written down once: the id in the
-//! address, what parameters of one name may hold, how to authenticate, and the problems that can come back.
+//! Adds the parts that all operations share to the OpenAPI document: the `id` path parameter, constraints on common
+//! parameters, security schemes and error responses.
 
 use service::page::MOST;
 use utoipa::openapi::path::{Operation, Parameter, ParameterBuilder, ParameterIn, PathItem};
@@ -10,7 +10,6 @@ use utoipa::openapi::{ContentBuilder, OpenApi, Ref, RefOr, Required, Response};
 
 use super::{BEARER, COOKIE};
 
-/// Completes every operation of the document.
 pub fn complete(document: &mut OpenApi) {
     for (path, item) in &mut document.paths.paths {
         for operation in operations(item) {
@@ -47,7 +46,7 @@ fn id() -> Parameter {
         .build()
 }
 
-/// What a parameter may hold, where its name alone says that.
+/// Adds the range, length or pattern that follows from a parameter's name, such as `limit`.
 fn bound(parameter: &mut Parameter) {
     let Some(RefOr::T(Schema::Object(schema))) = &mut parameter.schema else { return };
     match parameter.name.as_str() {

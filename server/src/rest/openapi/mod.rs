@@ -1,4 +1,4 @@
-//! The OpenAPI 3.1 document, made of the handlers themselves.
+//! The OpenAPI 3.1 document, generated from the handlers' annotations.
 
 mod complete;
 
@@ -14,11 +14,11 @@ use utoipa::{PartialSchema, ToSchema};
 use super::answers::BASE;
 use super::problem::Details;
 
-/// The names of the two ways to authenticate.
+/// The names of the two security schemes.
 const BEARER: &str = "bearer";
 const COOKIE: &str = "session";
 
-/// Groups of operations, in the order in which they are shown.
+/// The name and description of each group of operations, in display order.
 const TAGS: &[(&str, &str)] = &[
     ("Requests", "Request protected actions, review requests, and run each approved request once."),
     ("Approval policies", "Who must approve what, in versions that never change."),
@@ -53,23 +53,23 @@ are UUIDs. Errors are problem details (RFC 9457). Unknown fields and parameters 
 never weakens a policy. Lists have pages: pass `next` of one page as `after` of the next. You can't find anything of \
 another organization.";
 
-/// The document; the same for everyone.
+/// The document as JSON. It's built once, because it doesn't depend on the caller.
 pub static DOCUMENT: LazyLock<Value> =
     LazyLock::new(|| serde_json::to_value(document()).unwrap_or_else(|error| Value::String(error.to_string())));
 
-/// `GET /api/openapi.json`.
+/// Handles `GET /api/openapi.json`.
 pub async fn serve() -> Json<&'static Value> {
     Json(&DOCUMENT)
 }
 
-/// The document with every operation.
+/// Builds the complete document, with every operation.
 pub fn document() -> OpenApi {
     let mut document = super::operations().into_openapi();
     complete::complete(&mut document);
     document
 }
 
-/// The document without operations.
+/// Builds the document's info, tags and shared components, without operations.
 pub(super) fn head() -> OpenApi {
     let mut schemas = vec![(Details::name().into_owned(), Details::schema())];
     Details::schemas(&mut schemas);

@@ -1,17 +1,15 @@
-//! Every kind of problem that a client can meet, in one table: for answers and for `/api/docs`.
+//! The table of all problem kinds that the REST API can return. Error responses and `/api/docs` both use it.
 
 use axum::http::StatusCode;
 
-/// A kind of problem.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Kind {
-    /// Kebab-case and stable; the last part of the problem's `type`.
+    /// A stable kebab-case code, used as the last part of the problem's `type`.
     pub code: &'static str,
-    /// The status that it comes with.
     pub status: StatusCode,
-    /// The same for every problem of the kind.
+    /// A short summary, shared by every problem of this kind.
     pub title: &'static str,
-    /// What it means and what to do.
+    /// An explanation of the problem and how to fix it, shown in `/api/docs`.
     pub says: &'static str,
 }
 
@@ -20,7 +18,7 @@ macro_rules! kinds {
         $(#[doc = $says] pub static $name: Kind =
             Kind { code: $code, status: StatusCode::$status, title: $title, says: $says };)+
 
-        /// All of them.
+        /// All problem kinds.
         pub static ALL: &[&Kind] = &[$(&$name),+];
     };
 }
@@ -126,7 +124,6 @@ kinds! {
         t!(problems.internal_error_help);
 }
 
-/// The kind with this code.
 pub fn with_code(code: &str) -> Option<&'static Kind> {
     ALL.iter().copied().find(|kind| kind.code == code)
 }

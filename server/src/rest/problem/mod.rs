@@ -22,14 +22,15 @@ use tower_http::csrf::ProtectionError;
 use tower_http::request_id::RequestId;
 use utoipa::ToSchema;
 
-/// What went wrong: what a handler gives instead of an answer.
+/// The error response of a REST handler.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Problem {
     pub details: Box<Details>,
+    /// The value of the `Retry-After` header, in seconds.
     retry_after: Option<u64>,
 }
 
-/// What is sent of a problem.
+/// The JSON body of an error response.
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 #[schema(as = Problem)]
@@ -37,11 +38,11 @@ pub struct Details {
     /// The kind of problem, as a link to its explanation.
     #[serde(rename = "type")]
     pub kind: String,
-    /// The kind in words.
+    /// A short summary of the kind of problem.
     pub title: &'static str,
     /// The HTTP status.
     pub status: u16,
-    /// What happened.
+    /// An explanation of this occurrence of the problem.
     pub detail: String,
     /// All governance checks that failed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -51,10 +52,10 @@ pub struct Details {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     pub errors: Vec<FieldError>,
-    /// What the change would block, if you can confirm it.
+    /// The policies, requests and members that the change would block or affect. Present if you can confirm the change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub impact: Option<Impact>,
-    /// What to send as `confirm` to make the change with exactly this `impact`.
+    /// The value to send as `confirm` to make the change with exactly this `impact`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     pub confirm: Option<Digest>,
@@ -67,7 +68,6 @@ pub struct Details {
 }
 
 impl Problem {
-    /// A problem of a kind, in words.
     pub fn new(kind: &'static Kind, detail: impl Into<String>) -> Self {
         let details = Details {
             kind: format!("/api/docs#problem-{}", kind.code),
@@ -84,7 +84,7 @@ impl Problem {
         Self { details: Box::new(details), retry_after: None }
     }
 
-    /// One field that can't be accepted.
+    /// Creates a validation problem for a single field.
     pub fn field(field: &str, message: impl Into<String>) -> Self {
         FieldErrors::one(field, message).into()
     }
@@ -131,7 +131,7 @@ impl From<Error> for Problem {
     }
 }
 
-/// A time to wait in whole seconds, never shorter than it is.
+/// Rounds a wait up to whole seconds, with a minimum of 1.
 fn seconds(wait: TimeDelta) -> u64 {
     let whole = u64::try_from(wait.num_milliseconds().max(0)).unwrap_or_default().div_ceil(1000);
     whole.max(1)
@@ -180,7 +180,7 @@ impl IntoResponse for Problem {
     }
 }
 
-/// Puts the request's id, which the log names, into internal errors on their way out.
+/// Middleware that adds the HTTP request's id to internal error responses, so they can be matched with the log.
 pub async fn with_request_id(request: Request, next: Next) -> Response {
     let id = request.extensions().get::<RequestId>().and_then(|id| id.header_value().to_str().ok()).map(str::to_owned);
     let mut response = next.run(request).await;
@@ -193,13 +193,14 @@ pub async fn with_request_id(request: Request, next: Next) -> Response {
     }
 }
 
-/// The answer to what another site sends with a reader's cookie. Behind a proxy that changes `Host`, that can be our own.
+/// Builds the response to a cross-site request with a session cookie. Requests from our own pages can also end up here
+/// if a proxy rewrites `Host`.
 pub fn cross_site(_: ProtectionError) -> Response {
     let says = t!(problems.cookie_from_other_site);
     Problem::new(&kinds::CROSS_SITE, says).into_response()
 }
 
-/// The answer when a handler panics. What it said is logged, never sent.
+/// Builds the response for a handler that panicked. The panic message is logged, never sent.
 pub fn panicked(panic: Box<dyn Any + Send>) -> Response {
     let said = panic.downcast_ref::<String>().map(String::as_str);
     let said = said.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Claiming an approved request, once, and reporting how its execution went.
+//! REST endpoints to claim an approved request, report its result, and retry its executor.
 
 use axum::Extension;
 use axum::extract::State;
@@ -22,12 +22,12 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Claim an approved request
 ///
-/// Do this right before you run the action. A claim succeeds once: if two callers claim, one gets 409. Everything is
-/// checked again. If something fails, the answer is 422 with every violation. The digest must be the one of the
-/// approved payload. If a newer request for the same thing has already run, the violation is `newer-released`. With
+/// Claim the request right before you run the action. A claim succeeds once: if two callers claim, one gets 409. The
+/// claim repeats all checks. If any fail, the response is 422 with every violation. The digest must match the approved
+/// payload. If a newer request for the same change has already run, the violation is `newer-released`. With
 /// `allowOlder`, you can run the older one anyway. If you repeat the call with the same `Idempotency-Key`, you get the
-/// same claim. If a webhook executor runs the request, the answer is 409 `executor-in-charge`. For someone else's
-/// request, it takes `requests.manage`.
+/// same claim. If a webhook executor runs the request, the response is 409 `executor-in-charge`. To claim someone
+/// else's request, you need `requests.manage`.
 #[utoipa::path(post, path = "/requests/{id}/claim", tag = "Requests", params(IdempotencyHeader),
     responses((status = 200, description = "The claim. Run the action now, then report the result", body = ClaimView)))]
 async fn claim(
@@ -43,9 +43,9 @@ async fn claim(
 
 /// Report the result
 ///
-/// If a webhook executor runs the request, it reports through its callback. Members with `requests.manage` can report
-/// instead. Others get 409 `executor-in-charge`. A long `detail` is shortened, never refused. For someone else's
-/// request, it takes `requests.manage`.
+/// If a webhook executor runs the request, the executor reports through its callback. Members with `requests.manage`
+/// can report instead. Others get 409 `executor-in-charge`. A long `detail` is truncated, never rejected. To report on
+/// someone else's request, you need `requests.manage`.
 #[utoipa::path(post, path = "/requests/{id}/result", tag = "Requests", request_body = ResultBody,
     responses((status = 200, description = "The request with its result", body = RequestView)))]
 async fn report(
@@ -57,11 +57,11 @@ async fn report(
     Ok(Json(requests::report(&system, &caller, id, body).await?))
 }
 
-/// Let the executor try again
+/// Retry sending a request to its executor
 ///
-/// For an approved request that couldn't be sent to its webhook executor, for instance because the target was frozen.
-/// Everything is checked again. Everyone who could claim the request can do this. For someone else's request, it takes
-/// `requests.manage`.
+/// Retries an approved request that couldn't be sent to its webhook executor, for example because the target was
+/// frozen. All checks run again. Anyone who could claim the request can retry it. To retry someone else's request, you
+/// need `requests.manage`.
 #[utoipa::path(post, path = "/requests/{id}/execution", tag = "Requests", responses(
     (status = 202, description = "Sent to the executor again", body = RequestView),
     (status = 409, description = "Nothing to retry", body = Details, content_type = "application/problem+json")))]

@@ -1,5 +1,5 @@
-//! The gate for pollers: systems that ask again and again whether they may go on, and understand a status or one
-//! value of an answer, but not a request's life.
+//! REST endpoints for systems that poll until a request can run. These systems can check an HTTP status or one JSON
+//! value, but can't follow a request's states.
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -17,12 +17,12 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(gate)).routes(routes!(gate_by_post))
 }
 
-/// Ask whether a request can run now
+/// Check whether a request can run now
 ///
-/// For systems that poll, such as Kargo, Argo Rollouts and Flagger. The answer is 200 if a claim would succeed now,
-/// otherwise 409. Nothing is claimed. `data.ok` says the same. `data.final` says that the answer won't change anymore.
-/// `violations` says why an approved request can't run, such as a freeze or a new policy. The body of a `POST` is
-/// ignored.
+/// For systems that poll, such as Kargo, Argo Rollouts and Flagger. The response is 200 if a claim would succeed now,
+/// otherwise 409. Nothing is claimed. `data.ok` is true exactly if the status is 200. `data.final` is true once the
+/// result can't change anymore. `violations` explains why an approved request can't run, such as a freeze or a new
+/// policy. The body of a `POST` is ignored.
 #[utoipa::path(get, path = "/requests/{id}/gate", tag = "Requests", responses(
     (status = 200, description = "The request can run", body = GateAnswer),
     (status = 409, description = "The request can't run, or not yet", body = GateAnswer)))]
@@ -35,9 +35,9 @@ async fn gate(
     Ok((if answer.data.ok { StatusCode::OK } else { StatusCode::CONFLICT }, Json(answer)))
 }
 
-/// Ask whether a request can run now, by POST
+/// Check whether a request can run now, by POST
 ///
-/// Like `GET`, for systems that can only post.
+/// Works like `GET`, for systems that can only send `POST`.
 #[utoipa::path(post, path = "/requests/{id}/gate", tag = "Requests", responses(
     (status = 200, description = "The request can run", body = GateAnswer),
     (status = 409, description = "The request can't run, or not yet", body = GateAnswer)))]

@@ -1,4 +1,4 @@
-//! Listing requests.
+//! The REST endpoint that lists requests.
 
 use axum::extract::State;
 use governance::action::ActionType;
@@ -13,7 +13,7 @@ use crate::rest::answers::{seek, word};
 use crate::rest::extract::{Authenticated, Json, Query};
 use crate::rest::problem::Problem;
 
-/// Filters of the list.
+/// Query parameters for listing requests.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -25,20 +25,20 @@ pub(super) struct Filter {
     #[serde(rename = "type")]
     #[param(pattern = "^(cluster|project|release|promotion|rollback|security)$")]
     kind: Option<String>,
-    /// Only requests that you can approve now, or only the others.
+    /// With `true`, only requests that you can approve now. With `false`, only requests that you can't.
     can_approve: Option<bool>,
-    /// Only requests that need your approval, or only the others. A request doesn't need you if your approval would
-    /// change nothing.
+    /// With `true`, only requests that need your approval. With `false`, only requests that don't. A request doesn't
+    /// need you if your approval would change nothing.
     needs_me: Option<bool>,
     /// A member by id, email address or name, or a service account by id or name. `me` is you.
     requester: Option<String>,
-    /// By slug or id.
+    /// A project's slug or id.
     project: Option<String>,
-    /// By slug or id.
+    /// A cluster's slug or id.
     cluster: Option<String>,
-    /// By name or id. With `project`, only in that project.
+    /// An environment's name or id. With `project`, only environments of that project match.
     environment: Option<String>,
-    /// By id or name.
+    /// A policy's id or name.
     policy: Option<String>,
     /// Only requests that have been pending for more than a day.
     #[serde(default)]
@@ -47,24 +47,24 @@ pub(super) struct Filter {
     /// The request with this number.
     #[param(minimum = 1)]
     number: Option<i64>,
-    /// A number, or part of the reason, action, target or requester's name.
+    /// Search text: a request number, or part of the reason, action, target or requester's name.
     q: Option<String>,
     /// `newest`, `oldest` or `risk` (highest risk first, then oldest). Defaults to `newest`.
     #[param(pattern = "^(newest|oldest|risk)$")]
     order: Option<String>,
-    /// The `next` of the previous page, in the same order.
+    /// The `next` of the previous page. Use the same `order` as for that page.
     after: Option<String>,
     /// Items per page: 1 to 200. Defaults to 50.
     limit: Option<u64>,
-    /// With `false`, each policy has an empty `eligible`, and the number of those members in `eligibleCount`. Much
-    /// faster in a large organization. Defaults to `true`.
+    /// With `false`, each policy's `eligible` list is empty, and `eligibleCount` has the number of eligible members.
+    /// That's much faster in a large organization. Defaults to `true`.
     eligible: Option<bool>,
 }
 
 /// List requests
 ///
-/// A place finds the requests that target or affect it. Pages never skip or repeat a request, even if others come and
-/// go in the meantime.
+/// The `project`, `cluster` and `environment` filters match requests that target or affect that resource. Pages never
+/// skip or repeat a request, even if the list changes between calls.
 #[utoipa::path(get, path = "/requests", tag = "Requests", params(Filter),
     responses((status = 200, description = "One page of requests", body = Page<RequestView>)))]
 pub(super) async fn list(

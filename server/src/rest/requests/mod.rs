@@ -1,4 +1,4 @@
-//! `/requests`: opening, looking, deciding, executing.
+//! REST endpoints under `/requests`, to open, view, review and run requests.
 
 mod execution;
 mod gate;

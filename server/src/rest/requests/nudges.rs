@@ -1,4 +1,4 @@
-//! Nudging those who can still finish a request.
+//! The REST endpoint that nudges the members who can still approve a request.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -19,8 +19,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Nudge approvers
 ///
-/// For your own stale requests, or for any with `requests.manage`. Only people can do this, once every 4 hours.
-/// Earlier, the answer is 429 with `Retry-After`.
+/// You can nudge for your own stale requests, or for any stale request with `requests.manage`. Only people can nudge,
+/// once every 4 hours. If you nudge sooner, the response is 429 with `Retry-After`.
 #[utoipa::path(post, path = "/requests/{id}/nudges", tag = "Requests",
     responses((status = 201, description = "The nudged request", body = RequestView)))]
 async fn nudge(

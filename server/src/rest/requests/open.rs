@@ -1,4 +1,4 @@
-//! Opening a request.
+//! The REST endpoint that opens a request.
 
 use axum::Extension;
 use axum::extract::State;
@@ -21,15 +21,15 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Open a request
 ///
-/// Requests a protected action. The answer says whether it's `allowed` or `pending`, and what each policy still needs.
-/// If governance checks fail, the answer is 422 with every violation. `tokenNotCoveredBy` names your active break-glass
-/// session if the request waits only because the session doesn't cover the API token in use. Needs `requests.open`.
-/// Freezing, unfreezing and deleting a project also need `resources.manage`.
+/// Requests a protected action. The response says whether the request is `allowed` or `pending`, and what each policy
+/// still needs. If governance checks fail, the response is 422 with every violation. `tokenNotCoveredBy` names your
+/// active break-glass session if the request waits only because the session doesn't cover the API token in use. Needs
+/// `requests.open`. Freezing, unfreezing and deleting a project also need `resources.manage`.
 ///
-/// In a pipeline, `triggeredBy` says who started the job. They count as the requester then. Policies can block requests
-/// if no one knows who did, and do so for service accounts by default.
+/// In a pipeline, `triggeredBy` names the person who started the job, who then counts as the requester. Policies can
+/// block requests if that person is unknown, and do so for service accounts by default.
 ///
-/// An empty name in `target` counts as left out, but is refused if that would skip a policy or a freeze.
+/// An empty name in `target` counts as omitted, but is rejected if omitting it would skip a policy or a freeze.
 #[utoipa::path(post, path = "/requests", tag = "Requests", params(IdempotencyHeader), responses(
     (status = 201, description = "The request", body = RequestView),
     (status = 200, description = "The request that an earlier call with this Idempotency-Key opened", body = RequestView)))]
@@ -39,7 +39,7 @@ async fn open(
     key: IdempotencyKey,
     Json(mut body): Json<NewRequestBody>,
 ) -> Result<Response, Problem> {
-    // Jobs that different people started can continue with one request.
+    // Exclude `triggeredBy` from the idempotency check, so jobs started by different people can share one request.
     let triggered_by = body.triggered_by.take();
     let key = key.of("requests", &body)?;
     body.triggered_by = triggered_by;

@@ -1,4 +1,4 @@
-//! Gating a request anew.
+//! The REST endpoint that reevaluates a pending request against the current policies.
 
 use axum::extract::State;
 use governance::ids::RequestId;
@@ -17,8 +17,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Update the policies of a request
 ///
-/// Puts a pending request under the current versions of its policies (`newerVersion`). Reviews stay. Policies that no
-/// longer apply are removed. Needs `policies.manage`.
+/// Moves a pending request to the current versions of its policies (`newerVersion`). Existing reviews are kept.
+/// Policies that no longer apply are removed. Needs `policies.manage`.
 #[utoipa::path(post, path = "/requests/{id}/reevaluation", tag = "Requests",
     responses((status = 200, description = "The request under the current versions", body = RequestView)))]
 async fn reevaluate(

@@ -1,4 +1,4 @@
-//! Reviewing, commenting, cancelling.
+//! REST endpoints to review, comment on and cancel a request.
 
 use axum::extract::State;
 use axum::response::Response;
@@ -19,9 +19,10 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Approve or reject
 ///
-/// API tokens can't do this. Each member can review a request once. If a newer request replaces this one, approving it
-/// answers 409 until you send the newer request's number as `supersededBy`. If you're someone's delegate, you can
-/// decide for them with `onBehalfOf`. It takes `requests.review`, unless a policy names you, your team or your org role.
+/// API tokens can't review. Each member can review a request once. If a newer request replaces this one, approving it
+/// returns 409 until you send the newer request's number as `supersededBy`. If you're someone's delegate, you can
+/// decide for them with `onBehalfOf`. You need `requests.review`, unless a policy names you, your team or your org
+/// role.
 #[utoipa::path(post, path = "/requests/{id}/reviews", tag = "Requests",
     responses((status = 201, description = "The request after the review", body = RequestView)))]
 async fn review(
@@ -36,7 +37,7 @@ async fn review(
 
 /// Withdraw your approval
 ///
-/// While the request is pending. The timeline still shows it.
+/// You can withdraw an approval while the request is pending. The timeline still shows the approval.
 #[utoipa::path(delete, path = "/requests/{id}/reviews", tag = "Requests",
     responses((status = 200, description = "The request without the approval", body = RequestView)))]
 async fn retract(
@@ -49,8 +50,8 @@ async fn retract(
 
 /// Add a comment
 ///
-/// API tokens can't do this. With `changesRequested`, the comment asks the requester for changes. That takes
-/// `requests.review`, unless a policy names you, your team or your org role.
+/// API tokens can't comment. With `changesRequested`, the comment asks the requester for changes. To ask for changes,
+/// you need `requests.review`, unless a policy names you, your team or your org role.
 #[utoipa::path(post, path = "/requests/{id}/comments", tag = "Requests", params(IdempotencyHeader),
     responses((status = 201, description = "The request with the comment", body = RequestView)))]
 async fn comment(
@@ -71,7 +72,7 @@ async fn comment(
 
 /// Cancel a request
 ///
-/// Your own pending or approved requests, or any with `requests.manage`. The body is optional.
+/// You can cancel your own pending or approved requests, or anyone's with `requests.manage`. The body is optional.
 #[utoipa::path(post, path = "/requests/{id}/cancellation", tag = "Requests", request_body = CommentBody,
     responses((status = 200, description = "The cancelled request", body = RequestView)))]
 async fn cancel(

@@ -1,4 +1,4 @@
-//! Looking at a request, and waiting for it.
+//! REST endpoints that return a request, its payload and its bound inputs. Clients can long-poll a request for changes.
 
 use std::time::Duration;
 
@@ -23,26 +23,27 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
     OpenApiRouter::default().routes(routes!(show)).routes(routes!(payload)).routes(routes!(bound))
 }
 
-/// How long to wait, and for what.
+/// Query parameters for long polling.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 struct WaitParams {
-    /// Wait for a change of the state, for at most this many seconds (0 to 60).
+    /// The maximum time to wait for a state change, in seconds (0 to 60).
     #[param(maximum = 60)]
     wait: Option<u64>,
-    /// With `wait`: the state that you know, such as `pending`. If it's different by now, the answer comes at once, so
-    /// that you never miss a change.
+    /// With `wait`: the last state that you saw, such as `pending`. If the state has changed since, the call returns
+    /// immediately, so you never miss a change.
     #[serde(rename = "while")]
     known: Option<StateName>,
-    /// With `wait`: the number of reviews that you know. If it's different by now, the answer comes at once, too.
+    /// With `wait`: the last number of reviews that you saw. If the number has changed since, the call returns
+    /// immediately.
     reviews: Option<usize>,
 }
 
 /// Show a request
 ///
-/// With `wait`, the answer comes when the state changes, when a review is added or withdrawn (compared with `reviews`),
-/// or when the time is over.
+/// With `wait`, the call returns when the state changes, when a review is added or withdrawn (compared with `reviews`),
+/// or when the wait times out.
 #[utoipa::path(get, path = "/requests/{id}", tag = "Requests", params(WaitParams),
     responses((status = 200, description = "The request", body = RequestView)))]
 async fn show(
@@ -68,8 +69,8 @@ async fn show(
 
 /// Show a request's payload
 ///
-/// As it was sent, with `before` if that was sent, too. If the request has no payload, the answer is 404. API tokens
-/// need the scope `requests.read`.
+/// Returns the payload as it was submitted, including `before` if the request had one. If the request has no payload,
+/// the response is 404. API tokens need the scope `requests.read`.
 #[utoipa::path(get, path = "/requests/{id}/payload", tag = "Requests",
     responses((status = 200, description = "The payload", body = WholePayload)))]
 async fn payload(
@@ -85,8 +86,8 @@ async fn payload(
 
 /// Show a request's bound inputs
 ///
-/// The files, folders and command line that its approval covers besides the payload. The object is empty if there are none.
-/// API tokens need the scope `requests.read`.
+/// Returns the files, folders and command line that the approval covers besides the payload. The object is empty if
+/// there are none. API tokens need the scope `requests.read`.
 #[utoipa::path(get, path = "/requests/{id}/bound", tag = "Requests",
     responses((status = 200, description = "The bound inputs", body = BoundInputs)))]
 async fn bound(

@@ -1,6 +1,6 @@
-//! How long the audit timeline takes with 1,000,000 events, beside one with 10,000, on SQLite or on
-//! PostgreSQL (`TEST_DATABASE_URL`). Their newest events hold the same, so what is compared is the length
-//! of the log alone. `EVENTS` sets another length for the long one, `ROUNDS` how often each is asked.
+//! Compares the latency of the audit timeline with 1,000,000 events and with 10,000, on SQLite or PostgreSQL
+//! (`TEST_DATABASE_URL`). The newest events are the same in both logs, so only the length differs. `EVENTS` sets the
+//! length of the large log, and `ROUNDS` the number of runs per query.
 //!
 //! `cargo bench -p service --bench audit`
 
@@ -22,13 +22,13 @@ use std::time::{Duration, Instant};
 use support::{Cast, World, world_with_cast};
 use timeline::{FIRST, RARE, Timeline};
 
-/// How many events the small and the large log have.
+/// Number of events in the small and the large log.
 const COUNTS: [i64; 2] = [10_000, 1_000_000];
 
-/// How often each question is asked.
+/// Number of timed runs per query.
 const ROUNDS: usize = 300;
 
-/// What is asked of a log, and whether of its middle.
+/// An audit log query to measure.
 struct Question {
     name: &'static str,
     filter: fn(&Cast) -> Filter,
@@ -77,7 +77,7 @@ async fn main() {
     }
     println!("{:28} {:>9} {:>9} {:>9} {:>9} {:>7}", "", "small p50", "p99", "large p50", "p99", "ratio");
     for Question { name, filter, middle } in questions() {
-        // In turn, so that whatever else the machine does falls on both.
+        // Alternate between the logs, so that background load affects both equally.
         let mut took = [Vec::new(), Vec::new()];
         for round in 0..rounds + rounds / 10 {
             for (((world, cast), count), took) in logs.iter().zip(&mut took) {

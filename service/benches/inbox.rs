@@ -1,6 +1,6 @@
-//! How long the inbox takes with 100,000 requests, beside one with 2,000, on SQLite or on PostgreSQL
-//! (`TEST_DATABASE_URL`). In both the newest 2,000 hold the same 1,000 pending ones, every second, so
-//! that the tabs show as much, and what is compared is the history alone. 200 members each.
+//! Compares the latency of the inbox with 100,000 requests and with 2,000, on SQLite or PostgreSQL
+//! (`TEST_DATABASE_URL`). In both organizations, every second one of the newest 2,000 requests is pending, so only the
+//! length of the history differs. Each organization has 200 members.
 //!
 //! `cargo bench -p service --bench inbox`
 
@@ -28,16 +28,16 @@ use std::time::{Duration, Instant};
 use support::{Cast, World, world_with_cast};
 use uuid::Uuid;
 
-/// How many requests the small and the large organization have.
+/// Number of requests in the small and the large organization.
 const COUNTS: [u32; 2] = [2_000, 100_000];
 
-/// How many members each has beside the cast.
+/// Number of members in addition to those of the standard fixture.
 const MEMBERS: usize = 195;
 
-/// How often each question is asked.
+/// Number of timed runs per query.
 const ROUNDS: usize = 300;
 
-/// What is asked: everyone's list, the numbers on the tabs, or a search over everything.
+/// An inbox query to measure: a request list, the tab counts, or a global search.
 enum Question {
     List(Filter),
     Counts,
@@ -53,7 +53,7 @@ async fn main() {
     }
     println!("{:36} {:>9} {:>9} {:>9} {:>9} {:>7}", "", "small p50", "p99", "large p50", "p99", "ratio");
     for (name, question) in questions() {
-        // In turn, so that whatever else the machine does falls on both.
+        // Alternate between the organizations, so that background load affects both equally.
         let mut took = [Vec::new(), Vec::new()];
         for round in 0..rounds + rounds / 10 {
             for ((world, cast), took) in worlds.iter().zip(&mut took) {
@@ -142,7 +142,7 @@ async fn organization(count: u32) -> (World, Cast) {
     .write(&world.system.store)
     .await;
     let tx = world.system.store.write().await.unwrap();
-    // The history is numbered from 1,000, and a search reads as many requests as were counted.
+    // Seeded requests are numbered from 1,000, and a search uses the sequence to decide how many to read.
     organizations::Entity::update_many()
         .col_expr(organizations::Column::RequestSequence, Expr::value(i64::from(count) + 1_000))
         .filter(organizations::Column::Id.eq(cast.organization.0))
@@ -156,7 +156,7 @@ async fn organization(count: u32) -> (World, Cast) {
     (world, cast)
 }
 
-/// Adds members in bulk; every tenth is in a team.
+/// Adds members in bulk. Every tenth member joins a team.
 async fn join(world: &World, cast: &Cast) -> Vec<MemberId> {
     let tx = world.system.store.write().await.unwrap();
     let first = logins::Entity::find().all(&*tx).await.unwrap().remove(0);

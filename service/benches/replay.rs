@@ -1,4 +1,4 @@
-//! How long a replay of 100,000 requests takes on SQLite, beside a plain scan of the same rows.
+//! Compares a replay of 100,000 requests on SQLite with a plain scan of the same rows.
 //!
 //! `cargo bench -p service --bench replay`
 
@@ -22,10 +22,9 @@ use service::{bindings, policies, replay};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// How many requests.
 const COUNT: u32 = 100_000;
 
-/// How often each is measured; the best counts.
+/// Number of runs per measurement. The fastest is reported.
 const ROUNDS: usize = 5;
 
 #[tokio::main]
@@ -52,7 +51,7 @@ async fn main() {
     .write(&world.system.store)
     .await;
 
-    // Three requests every ten minutes go back 231 days.
+    // At three requests every ten minutes, the history spans 231 days.
     let mut draft = production_gate_body();
     draft.approvers = Some(ApproversBody { teams: vec!["SRE".into()], ..ApproversBody::default() });
     draft.conditions.start_hour = Some(18);

@@ -1,13 +1,12 @@
-//! What a caller may do, for navigation. No verb relies on it: each asks in its own transaction.
+//! The caller's permissions, for navigation only. Each operation checks permissions in its own transaction.
 
 use crate::{Caller, Error, System};
 use governance::Permission;
 use std::collections::BTreeSet;
 
-/// The permissions that the caller holds now, through org roles.
+/// Returns the permissions that the caller currently has through org roles.
 ///
-/// # Errors
-/// [`Error::Unauthenticated`] where the caller is no active member any more.
+/// Fails with [`Error::Unauthenticated`] if the caller is no longer an active member.
 #[tracing::instrument(skip_all)]
 pub async fn permissions(system: &System, caller: &Caller) -> Result<BTreeSet<Permission>, Error> {
     system.store.read().await?.permissions(caller).await

@@ -1,18 +1,19 @@
-//! Work that can take a while, where it keeps no other call waiting.
+//! Runs slow synchronous work on blocking threads, so that it doesn't stall the async runtime.
 
 use crate::{Error, OrInternal};
 use governance::Roster;
 
-/// Up to how many members it takes less time to look at everyone than to wake another thread.
+/// Up to this many members, running the work inline is faster than waking another thread.
 const FEW: usize = 30;
 
-/// Does work on a thread of its own.
+/// Runs `work` on a blocking thread, inside the current tracing span.
 pub(crate) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
     let span = tracing::Span::current();
     tokio::task::spawn_blocking(move || span.in_scope(work)).await.or_internal()
 }
 
-/// The same for work that takes long only with many members, such as finding who can finish a request.
+/// Runs `work` inline for a small roster, and on a blocking thread otherwise. Use it for work that grows with the
+/// number of members, such as finding who can finish a request.
 pub(crate) async fn blocking_if_many<T: Send + 'static>(
     roster: &Roster,
     work: impl FnOnce() -> T + Send + 'static,

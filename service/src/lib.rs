@@ -1,35 +1,35 @@
-//! Every verb of Countersign.
+//! The service layer: all of Countersign's operations.
 //!
-//! A verb goes one way: load facts, let `governance` decide, record, commit. It is one
-//! transaction, checks tenant and permission inside it, and writes its events in it. The verbs
-//! know no HTTP and no page; [`store`] is the one place that names the database.
+//! An operation loads facts, lets `governance` decide, records the result and commits. It runs in one transaction,
+//! which also covers the tenant and permission checks and the audit events. Operations don't depend on HTTP or the UI,
+//! and only [`store`] accesses the database.
 //!
-//! | module | verbs |
+//! | module | operations |
 //! |---|---|
 //! | [`requests`] | open, show, list, review, retract, comment, nudge, cancel, claim, report, expire |
 //! | [`policies`], [`bindings`] | create, save, archive; bind, change mode, unbind |
-//! | [`simulations`], [`replay`] | what would happen; what a policy would have done |
+//! | [`simulations`], [`replay`] | simulate a request; replay past requests against a policy |
 //! | [`directory`] | members, teams, org roles, projects, environments, clusters, organization |
 //! | [`delegations`] | list, create, end |
-//! | [`accounts`] | set-up, log in and out, sessions, invitations, passwords, single sign-on |
+//! | [`accounts`] | setup, log in and out, sessions, invitations, passwords, single sign-on |
 //! | [`tokens`] | issue, revoke, authenticate |
-//! | [`service_accounts`] | create, change, issue, trust pipelines; secrets for jobs |
-//! | [`notifications`] | list, unread, bell, mark as read, preferences |
+//! | [`service_accounts`] | create, change, issue tokens, trust pipelines, authenticate CI jobs |
+//! | [`notifications`] | list, count unread, mark as read, preferences |
 //! | [`break_glass`] | start, revoke, list, show, review, finish follow-ups, limits |
-//! | [`retention`] | how long payloads are kept; removing them |
-//! | [`audit`] | list, export; verification, verify, public key |
-//! | [`insights`] | how long requests wait, as figures, as a table, and the requests behind them |
+//! | [`retention`] | set the payload retention period, purge payloads |
+//! | [`audit`] | list, export, verify, public key |
+//! | [`insights`] | wait-time statistics, and the requests behind them |
 //! | [`webhooks`] | create, change, rotate, test, delete; deliveries, retry |
 //! | [`executors`] | create, change, rotate, delete; callbacks |
-//! | [`mail`] | how email stands, test, retry |
+//! | [`mail`] | delivery status, test, retry |
 //! | [`outbox`] | lease, settle and purge outgoing mails, deliveries and executions |
-//! | [`live`] | following what happens |
-//! | [`search`] | finding anything by a few words |
-//! | [`home`] | set-up steps, recent failures, the caller's follow-ups |
-//! | [`access`] | what the caller may do, for navigation |
+//! | [`live`] | subscribe to live updates |
+//! | [`search`] | global text search |
+//! | [`home`] | setup steps, recent failures, the caller's follow-ups |
+//! | [`access`] | the caller's permissions, for navigation |
 //!
-//! Every verb takes the [`System`] (database, clock, ids) and, but for the first few, the
-//! [`Caller`] on whose behalf it acts.
+//! Every operation takes the [`System`] (database, clock, ids). Operations that need authentication also take the
+//! [`Caller`] they act for.
 
 #[macro_use(t)]
 extern crate words;

@@ -1,5 +1,4 @@
-//! How often a password or a second factor may be tried, for one account and from one address, and how often someone can have an
-//! email sent.
+//! Rate limits for password and second-factor attempts, per account and per IP address, and for account emails.
 
 use crate::Error;
 use crate::clock::Clock;
@@ -11,8 +10,8 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How many attempts may come at once. After that, one every 30 seconds for an account, and one
-/// every 2 seconds from an address.
+/// Burst sizes for login attempts. After the burst, an account gets one attempt every 30 seconds, and an IP address one
+/// every 2 seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoginLimits {
     pub account: NonZeroU32,
@@ -20,35 +19,34 @@ pub struct LoginLimits {
 }
 
 impl Default for LoginLimits {
-    /// 10 for an account, 60 from an address.
+    /// Allows 10 attempts per account and 60 per IP address.
     fn default() -> Self {
         let burst = |attempts| NonZeroU32::new(attempts).unwrap_or(NonZeroU32::MIN);
         Self { account: burst(10), address: burst(60) }
     }
 }
 
-/// How many emails someone can have sent to one email address at once. After that, one every 10 minutes.
-const MAILS: NonZeroU32 = NonZeroU32::new(5).expect("it isn't zero");
+/// Burst size for emails requested for one address. After the burst, one is allowed every 10 minutes.
+const MAILS: NonZeroU32 = NonZeroU32::new(5).expect("the burst size is nonzero");
 
-/// How many times more starts of single sign-on than logins an address can send. A whole office can share one address.
-const SIGN_ON_FACTOR: NonZeroU32 = NonZeroU32::new(10).expect("it isn't zero");
+/// Multiplies the per-IP login limit for single sign-on starts, because a whole office can share one IP address.
+const SIGN_ON_FACTOR: NonZeroU32 = NonZeroU32::new(10).expect("the multiplier is nonzero");
 
-/// The attempts of late.
+/// Rate limiters for authentication attempts.
 #[derive(Debug)]
 pub struct Attempts {
     accounts: Limiter<String>,
     addresses: Limiter<IpAddr>,
-    /// Starts of single sign-on. They guess nothing, but each stores a session.
+    /// Single sign-on starts. They can't be used to guess a secret, but each one stores a session.
     sign_ons: Limiter<IpAddr>,
-    /// ID tokens of jobs that were refused.
+    /// Rejected ID tokens from CI jobs.
     jobs: Limiter<IpAddr>,
     mails: Limiter<String>,
-    /// At second factors. Counted apart, so that someone without the password can't use them up.
+    /// Second-factor attempts. They're counted separately, so that someone without the password can't exhaust them.
     codes: Limiter<LoginId>,
 }
 
 impl Attempts {
-    /// Nothing was attempted yet.
     pub fn new(clock: Arc<dyn Clock>, limits: LoginLimits) -> Self {
         let quota = |seconds, burst| {
             let pause = Quota::with_period(Duration::from_secs(seconds));
@@ -64,7 +62,7 @@ impl Attempts {
         }
     }
 
-    /// Counts an attempt from an address.
+    /// Counts a login attempt from an IP address.
     pub(super) fn from(&self, address: IpAddr) -> Result<(), Error> {
         self.addresses.count(&machine(address)).map_err(Error::TooMany)
     }
@@ -77,23 +75,24 @@ impl Attempts {
         self.jobs.count(&machine(address)).map_err(Error::TooMany)
     }
 
-    /// Counts an attempt at an account, whether it exists or not.
+    /// Counts a login attempt for an account, whether or not the account exists.
     pub(super) fn at(&self, email: &str) -> Result<(), Error> {
         self.accounts.count(&email.to_owned()).map_err(Error::TooMany)
     }
 
-    /// Counts an email that someone has sent to an address, whether it has an account or not.
+    /// Counts an email requested for an address, whether or not the address has an account.
     pub(super) fn mail_to(&self, email: &str) -> Result<(), Error> {
         self.mails.count(&email.to_owned()).map_err(Error::TooMany)
     }
 
-    /// Counts an attempt with a second factor, by someone who has the password or is logged in.
+    /// Counts a second-factor attempt by someone who has the password or is logged in.
     pub(super) fn with_code(&self, login: LoginId) -> Result<(), Error> {
         self.codes.count(&login).map_err(Error::TooMany)
     }
 }
 
-/// What stands for the machine with this address. Of IPv6 the first 64 bits count, since one machine has all the rest.
+/// Reduces an IP address to the part that identifies a host. For IPv6 that is the /64 prefix, because one host can use
+/// the whole range.
 pub(super) fn machine(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(v6) => IpAddr::V6((v6.to_bits() >> 64 << 64).into()),

@@ -1,4 +1,4 @@
-//! The first start without a browser: what set-up does, from the configuration.
+//! Runs the initial setup from the configuration, without a browser.
 
 use super::founding::{enrol, found};
 use crate::accounts::{password, setup};
@@ -10,31 +10,28 @@ use governance::event::{Actor, Happening};
 use governance::zone::Tz;
 use secrecy::{ExposeSecret, SecretString};
 
-/// What the configuration asks for.
+/// The configured first organization and its owner.
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
     /// The organization's name.
     pub organization: String,
-    /// The owner's address; what stands before the `@` becomes the owner's name.
+    /// The owner's email address. The part before the `@` becomes the owner's name.
     pub email: String,
     /// The owner's password, which is required unless passwords are turned off.
     pub password: Option<SecretString>,
-    /// Becomes an API token of the owner with all scopes: `csn_…`, or any 20 characters or more.
+    /// A secret to register as the owner's API token, with all scopes: `csn_…`, or any 20 or more characters.
     pub token: Option<SecretString>,
 }
 
-/// Creates the organization, its owner and the token, and tells whether it did: where there is an
-/// organization already, nothing is done and nothing is checked.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields `organization`, `email`, `password`, `token`.
+/// Creates the organization, its owner and the token. Returns `false`, without validating anything, if an organization
+/// already exists.
 #[tracing::instrument(skip_all)]
 pub async fn bootstrap(system: &System, wanted: Bootstrap) -> Result<bool, Error> {
     if !setup::needed(system).await? {
         return Ok(false);
     }
     match create(system, wanted).await {
-        // Another process that started at the same time was first.
+        // Another process that started at the same time won the race.
         Err(Error::Conflict(_)) if !setup::needed(system).await? => Ok(false),
         other => other,
     }

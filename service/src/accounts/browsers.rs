@@ -1,4 +1,4 @@
-//! With what people log in: a browser or a program, in words, and whether they used it before.
+//! Describes the browsers and programs that people log in with, and detects logins from new ones.
 
 use super::attempts::machine;
 use crate::store::account_mails::{self, About};
@@ -10,38 +10,37 @@ use governance::visible::one_line;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
-/// For how long a browser stays known after it was last used to log in. Someone who doesn't log in for longer keeps theirs.
+/// Retention period for a browser after its last login. Users who haven't logged in since then keep their known
+/// browsers.
 pub const KNOWN: TimeDelta = TimeDelta::days(365);
 
-/// How much of a user agent is kept, in characters.
 const AGENT_MOST: usize = 300;
 
-/// A browser, or a program, and where it is.
+/// A browser or other HTTP client, with its IP address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Browser {
-    /// Its `User-Agent`; empty for a program that sends none.
+    /// The `User-Agent` header, or empty if the client sends none.
     agent: String,
-    /// The network address that it was last used from.
+    /// The IP address that the browser was last used from.
     pub address: IpAddr,
 }
 
 impl Browser {
-    /// What sends this `User-Agent` from this address.
     pub fn new(agent: &str, address: IpAddr) -> Self {
         Self { agent: agent.chars().take(AGENT_MOST).collect(), address }
     }
 
-    /// Whether it keeps cookies from one login to the next, as programs don't.
+    /// Returns whether the client keeps cookies between logins. Browsers do, and other programs don't.
     pub fn keeps_cookies(&self) -> bool {
         self.agent.starts_with("Mozilla/")
     }
 
-    /// "Firefox on Linux".
+    /// Returns a readable name, such as "Firefox on Linux".
     pub fn in_words(&self) -> String {
         let found = |names: &[(&str, &'static str)]| {
             names.iter().find(|(part, _)| self.agent.contains(part)).map(|(_, name)| *name)
         };
-        // Programs name themselves first: "curl/8.5.0".
+        // A program's user agent starts with its name, as in "curl/8.5.0".
         let program = || self.agent.split(['/', ' ']).next().filter(|_| !self.keeps_cookies()).unwrap_or_default();
         let name = found(&BROWSERS).map_or_else(|| one_line(program(), 40), str::to_owned);
         let name = if name.is_empty() { t!(accounts.unknown_browser).to_owned() } else { name };
@@ -52,7 +51,7 @@ impl Browser {
     }
 }
 
-/// What a user agent contains, and the browser that it is then. Most contain the names of others, too, so the first counts.
+/// Maps user agent substrings to browser names. Most user agents also mention other browsers, so the first match wins.
 const BROWSERS: [(&str, &str); 10] = [
     ("countersign/", t!(accounts.command_line)),
     ("Edg", "Edge"),
@@ -66,7 +65,7 @@ const BROWSERS: [(&str, &str); 10] = [
     ("AppleWebKit/", "Safari"),
 ];
 
-/// The same for systems.
+/// Maps user agent substrings to operating system names. The first match wins.
 const SYSTEMS: [(&str, &str); 7] = [
     ("iPhone", "iPhone"),
     ("iPad", "iPad"),
@@ -77,17 +76,18 @@ const SYSTEMS: [(&str, &str); 7] = [
     ("Linux", "Linux"),
 ];
 
-/// A new mark, by which a browser is known from now on.
+/// Generates the random cookie value that identifies a browser.
 pub fn new_mark() -> String {
     secret::random()
 }
 
-/// Notes that someone logged in. If it wasn't with the first browser of theirs that is known, nor with one that they used
-/// before, they are mailed, unless they don't want that. `mark` is what the browser is known by. A program has none, so its name
-/// and address count.
+/// Records a login, and emails the user if the browser is new. No email is sent for their first known browser, or if
+/// they opted out.
+///
+/// `browser_id` comes from the browser's cookie. A program has none, so its user agent and IP address identify it.
 #[tracing::instrument(skip_all)]
 pub async fn note_login(system: &System, login: LoginId, browser: &Browser, mark: Option<&str>) -> Result<(), Error> {
-    // No cookie can say what stands for a program.
+    // The prefixes keep a cookie value from impersonating a program.
     let known_by = match mark {
         Some(mark) => format!("cookie {mark}"),
         None => format!("program {} from {}", browser.agent, machine(browser.address)),
@@ -106,7 +106,7 @@ pub async fn note_login(system: &System, login: LoginId, browser: &Browser, mark
     tx.commit().await
 }
 
-/// Chooses whether to be mailed when someone logs in with a new browser.
+/// Sets whether the user gets an email about logins from new browsers.
 #[tracing::instrument(skip_all)]
 pub async fn mail_new_logins(system: &System, login: LoginId, wanted: bool) -> Result<(), Error> {
     let tx = system.store.write().await?;

@@ -1,4 +1,4 @@
-//! The names that members have at GitHub and GitLab. By these a pipeline says who started its job.
+//! Members' GitHub and GitLab usernames. A pipeline uses them to report who started its job.
 
 use crate::store::{events, facts, members};
 use crate::{Caller, Error, System};
@@ -9,13 +9,10 @@ use governance::people::account_name;
 use governance::wire::service_accounts::CodeHostNames;
 use governance::{CodeHost, FieldErrors, Roster};
 
-/// The longest name. GitHub takes 39 characters, GitLab 255.
+/// GitHub allows 39 characters, and GitLab 255.
 const LONGEST: usize = 255;
 
-/// The caller's names.
-///
-/// # Errors
-/// [`Error::TokenForbidden`] for API tokens.
+/// Returns the caller's usernames. API tokens can't call this.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Error> {
     caller.in_person(t!(errors.read_account))?;
@@ -23,10 +20,8 @@ pub async fn show(system: &System, caller: &Caller) -> Result<CodeHostNames, Err
     Ok(names(caller, &roster))
 }
 
-/// Sets the caller's names; what is absent or empty is removed. The name of a member who is no longer active is free.
-///
-/// # Errors
-/// [`Error::TokenForbidden`] for API tokens; [`Error::Invalid`] with the fields of [`CodeHostNames`].
+/// Sets the caller's usernames, and removes any that are absent or empty. An inactive member's username can be taken
+/// over. API tokens can't call this.
 #[tracing::instrument(skip_all)]
 pub async fn set(system: &System, caller: &Caller, body: &CodeHostNames) -> Result<CodeHostNames, Error> {
     caller.in_person(t!(errors.change_account))?;

@@ -1,8 +1,8 @@
-//! The email address of a login: whether it is verified, and changing it.
+//! Verifies and changes the email address of a login.
 //!
-//! An address is verified once its reader opened a link that only an email had: an invitation, a new password, or one made for
-//! that. So it is once they log in with a provider that vouches for it. A link that verifies an address works for the login that
-//! asked for it alone, so nobody takes over an account by getting its owner to click.
+//! An address is verified when someone opens a link that was only sent by email: an invitation, a password reset or a
+//! verification link. Logging in with a provider that vouches for the address also verifies it. A verification link
+//! works only for the login that requested it, so no one can take over an account by getting its owner to click.
 
 pub use crate::store::logins::Account;
 
@@ -21,19 +21,15 @@ use governance::ids::{LoginId, MemberId};
 use messages::mail::AccountNews;
 use secrecy::SecretString;
 
-/// How long a link works.
 const LASTS: TimeDelta = TimeDelta::hours(1);
 
-/// Whether a login's holder proved that they get what is sent to its address. Only then can another system vouch for them by
-/// naming that address.
+/// Returns whether the user has proved that they receive mail at their address. Only then can another system identify
+/// them by that address.
 pub async fn is_verified(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     Ok(logins::account(tx, login).await?.is_some_and(|account| account.verified))
 }
 
-/// The same of a member, for those who see them.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Unauthenticated`].
+/// Returns whether a member of the caller's organization has a verified email address.
 #[tracing::instrument(skip_all)]
 pub async fn is_verified_of(system: &System, caller: &Caller, member: MemberId) -> Result<bool, Error> {
     let tx = system.store.read().await?;
@@ -45,19 +41,15 @@ pub async fn is_verified_of(system: &System, caller: &Caller, member: MemberId) 
     is_verified(&tx, login.id).await
 }
 
-/// The account of a login.
-///
-/// # Errors
-/// [`Error::Unauthenticated`] where it is gone.
+/// Loads a login's account. Fails with [`Error::Unauthenticated`] if the login no longer exists.
 #[tracing::instrument(skip_all)]
 pub async fn account(system: &System, login: LoginId) -> Result<Account, Error> {
     logins::account(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)
 }
 
-/// Mails a link that verifies the address that the login has. Gives the address.
+/// Emails a verification link to the login's current address, and returns that address.
 ///
-/// # Errors
-/// [`Error::Conflict`] where no mail server is configured, or it is verified already; [`Error::TooMany`].
+/// Fails with [`Error::Conflict`] if no mail server is configured or the address is already verified.
 #[tracing::instrument(skip_all)]
 pub async fn request_verification(system: &System, login: LoginId) -> Result<String, Error> {
     let Account { email, verified, .. } = account(system, login).await?;
@@ -68,12 +60,10 @@ pub async fn request_verification(system: &System, login: LoginId) -> Result<Str
     Ok(email)
 }
 
-/// Mails a link to another address, which the login has as soon as it is opened. Gives the address. Someone without a password
-/// proved lately who they are instead.
+/// Emails a verification link to a new address, and returns that address. The login switches to it when the link is
+/// opened. A user without a password needs a recent `proof` instead.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields `email` and `password`; [`Error::Conflict`] where no mail server is configured, and without
-/// a password or a proof; [`Error::TooMany`].
+/// Fails with [`Error::Conflict`] if no mail server is configured, or if that proof is missing.
 #[tracing::instrument(skip_all)]
 pub async fn request_change(
     system: &System,
@@ -111,7 +101,7 @@ async fn send_link(system: &System, login: LoginId, email: &str) -> Result<(), E
     tx.commit().await
 }
 
-/// What a mail says to an address that someone wants to have: a new link, unless another login has the address.
+/// Builds the content of a verification email: a new link, or a notice that another login has the address.
 pub(super) async fn mailed_link(
     tx: &Tx,
     system: &System,
@@ -127,10 +117,8 @@ pub(super) async fn mailed_link(
     Ok(AccountNews::VerifyAddress { url: format!("{}/account/email/{secret}", system.base_url()) })
 }
 
-/// The address that a link verifies, for the login that asked for it.
-///
-/// # Errors
-/// [`Error::NotFound`] where the link doesn't work, or no longer.
+/// Returns the address that a link verifies. Fails with [`Error::NotFound`] if the link is invalid, expired or belongs
+/// to another login.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     standing(&system.store.read().await?, system, login, secret).await
@@ -143,11 +131,10 @@ async fn standing(tx: &Tx, system: &System, login: LoginId, secret: &str) -> Res
         .ok_or(Error::NotFound(t!(errors.verification_link)))
 }
 
-/// Verifies an address, which the login has from now on, in all its organizations. Its other links end. Gives the address.
+/// Verifies the link's address, makes it the login's address in all organizations, and returns it. Invalidates the
+/// login's other one-time links.
 ///
-/// # Errors
-/// [`Error::NotFound`] as [`show`]; [`Error::Conflict`] where another login has the address by now, or a provider knows
-/// another member by it.
+/// Fails with [`Error::Conflict`] if another login now has the address, or a provider knows another member by it.
 #[tracing::instrument(skip_all)]
 pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<String, Error> {
     let now = system.now();
@@ -170,7 +157,7 @@ pub async fn verify(system: &System, login: LoginId, secret: &str) -> Result<Str
     Ok(email)
 }
 
-/// Gives a login an address that is verified.
+/// Changes a login's address to one that is already verified.
 pub(super) async fn change(tx: &Tx, system: &System, login: &Login, email: &str) -> Result<(), Error> {
     if logins::by_email(tx, email).await?.is_some() {
         return Err(Error::Conflict(t!(accounts.email_has_account).to_owned()));

@@ -1,5 +1,4 @@
-//! What set-up, bootstrap and the administrator's command share: founding an organization, and
-//! somebody joining one.
+//! Creates organizations and adds members. Shared by setup, bootstrap and the server administrator's command.
 
 use crate::store::members::Joining;
 use crate::store::{Tx, logins::Login, members, organizations, teams};
@@ -9,13 +8,13 @@ use governance::ids::{MemberId, OrgRoleId, OrganizationId, TeamId};
 use governance::people::{OWNER, OrgRole, built_in_roles};
 use governance::zone::Tz;
 
-/// An organization with its built-in roles and nobody in it.
+/// A newly created organization, with its built-in roles and no members.
 pub(super) struct Founded {
     pub id: OrganizationId,
     pub owner: OrgRoleId,
 }
 
-/// Founds an organization. Its slug is made of its name.
+/// Creates an organization with the built-in roles. The slug is derived from the name.
 pub(super) async fn found(tx: &Tx, system: &System, name: &str, timezone: Tz) -> Result<Founded, Error> {
     let id = system.new_id();
     let slug = free_slug(tx, name).await?;
@@ -29,10 +28,10 @@ pub(super) async fn found(tx: &Tx, system: &System, name: &str, timezone: Tz) ->
             owner = Some(role.id);
         }
     }
-    Ok(Founded { id, owner: owner.ok_or_else(|| Error::internal("no built-in role owner"))? })
+    Ok(Founded { id, owner: owner.ok_or_else(|| Error::internal("the built-in owner role is missing"))? })
 }
 
-/// Makes a login a member.
+/// Adds a login to an organization as a member with the given roles and teams.
 pub(super) async fn enrol(
     tx: &Tx,
     system: &System,

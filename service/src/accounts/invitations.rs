@@ -1,7 +1,7 @@
-//! Invitations: joining an organization by a one-time address.
+//! Invitations to join an organization through a one-time link.
 //!
-//! Whoever invites answers for the invitation until it is accepted: once they could no longer
-//! send it (deactivated, or without the permissions that it grants), it opens nothing.
+//! An invitation depends on its sender until it's accepted. It stops working if the sender is deactivated or loses the
+//! permissions that it grants.
 
 use super::founding::enrol;
 use super::providers::{duplicates, scim};
@@ -26,15 +26,13 @@ use secrecy::SecretString;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// How long an address can be used.
 const LASTS: TimeDelta = TimeDelta::days(7);
 
-/// Invites somebody, and mails them a link of their own where mail goes out. Without org roles they get the built-in role
-/// `member`. A repeated call with the same key gives the same invitation with a new address, since the first one is not kept.
+/// Invites someone, and emails them a separate link if mail is configured. An invitation without org roles grants the
+/// built-in role `member`. A retry with the same idempotency key returns the same invitation with a new link, because
+/// the first link isn't stored.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`InvitationBody`]; a missing permission, also one that a
-/// role would grant; [`Error::OwnersOnly`] for the role owner.
+/// The caller needs every permission that the roles grant. Only owners can invite an owner ([`Error::OwnersOnly`]).
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -56,7 +54,8 @@ pub async fn create(
             return Ok(Invited { invitation: view(&invitation, &roster), url: url(system, &secret) });
         }
         let id: InvitationId = system.new_id();
-        // Before who is invited already is looked up: a call with this key that is ahead is waited for.
+        // Store the key before looking up pending invitations, so that this call waits for an earlier one with the same
+        // key.
         remember(&tx, caller, key, id.0, now).await?;
         let roster = facts::roster(&tx, caller.organization).await?;
         let waiting = invitations::waiting(&tx, caller.organization, now).await?;
@@ -82,8 +81,8 @@ pub async fn create(
     .await
 }
 
-/// What the invited person is mailed, with a new link; `None` where the invitation waits no longer. Nobody else sees the link,
-/// so who joins by it has the address.
+/// Builds the invitation email with a new link, or returns `None` if the invitation is no longer pending. Only the
+/// recipient sees this link, so joining through it verifies the email address.
 pub(super) async fn mailed_link(
     tx: &Tx,
     system: &System,
@@ -142,10 +141,7 @@ fn drafted(
     Ok(errors.or(invitation)?)
 }
 
-/// The invitations that wait, the newest first.
-///
-/// # Errors
-/// A missing permission.
+/// Lists the pending invitations, newest first.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView>, Error> {
     let tx = system.store.read().await?;
@@ -155,10 +151,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<InvitationView
     Ok(waiting.iter().map(|invitation| view(invitation, &roster)).collect())
 }
 
-/// Takes a waiting invitation back.
-///
-/// # Errors
-/// A missing permission, [`Error::NotFound`].
+/// Revokes a pending invitation.
 #[tracing::instrument(skip_all)]
 pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -170,10 +163,8 @@ pub async fn revoke(system: &System, caller: &Caller, id: InvitationId) -> Resul
     tx.commit().await
 }
 
-/// What the address with this secret leads to.
-///
-/// # Errors
-/// [`Error::NotFound`] where it cannot be used, or no longer.
+/// Returns the details of the invitation with this secret. Fails with [`Error::NotFound`] if it's unknown or no longer
+/// valid.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Error> {
     let tx = system.store.read().await?;
@@ -187,13 +178,11 @@ pub async fn show(system: &System, secret: &str) -> Result<InvitationShown, Erro
     })
 }
 
-/// Joins the organization and uses the invitation up. Who has a login proves it with its password
-/// and keeps its name unless another is given; who has none gets one.
+/// Accepts an invitation and joins its organization. An existing user must enter their password, and keeps their name
+/// unless they enter another. A new user gets a login.
 ///
-/// # Errors
-/// [`Error::NotFound`] as [`show`]; [`Error::BadCredentials`] and [`Error::TooMany`] for an existing
-/// login; [`Error::Invalid`] with the fields of [`AcceptBody`]; [`Error::Conflict`] where the address
-/// became a member's meanwhile, and where passwords are turned off.
+/// Fails with [`Error::BadCredentials`] for an existing user's wrong password, and with [`Error::Conflict`] if a member
+/// now has the email address or passwords are turned off.
 #[tracing::instrument(skip_all)]
 pub async fn accept(system: &System, secret: &str, body: AcceptBody) -> Result<SignedIn, Error> {
     let shown = show(system, secret).await?;
@@ -226,11 +215,10 @@ pub async fn accept(system: &System, secret: &str, body: AcceptBody) -> Result<S
     Ok(SignedIn { login: login.id, organization })
 }
 
-/// The same for someone who logged in with a provider, within the transaction that does so. The provider verified `email`.
+/// Accepts an invitation inside the transaction of a single sign-on login. `email` is the address that the provider
+/// verified.
 ///
-/// # Errors
-/// [`Error::NotFound`] as [`show`]; [`Error::Conflict`] where the invitation is for another address, or the address is a
-/// member's.
+/// Fails with [`Error::Conflict`] if the invitation is for another address, or a member already has the address.
 pub(super) async fn accept_with_provider(
     tx: &Tx,
     system: &System,
@@ -247,7 +235,7 @@ pub(super) async fn accept_with_provider(
     join(tx, system, standing, login, &login.name).await
 }
 
-/// Makes a login a member of the organization that invited it, and uses the invitation up.
+/// Adds the login to the inviting organization, and marks the invitation as accepted.
 async fn join(
     tx: &Tx,
     system: &System,
@@ -262,7 +250,7 @@ async fn join(
     if !duplicates::find(tx, invitation.organization, &roster, person).await?.is_empty() {
         return Err(Error::Conflict(t!(accounts.member_under_other_address).to_owned()));
     }
-    // Roles and teams may have been deleted since.
+    // Roles and teams might have been deleted since the invitation was sent.
     let roles = invitation.roles.iter().copied().filter(|id| roster.role(*id).is_some());
     let teams = invitation.teams.iter().copied().filter(|id| roster.team(*id).is_some());
     let member = enrol(tx, system, invitation.organization, login, name, roles, teams).await?;
@@ -273,7 +261,7 @@ async fn join(
     Ok(invitation.organization)
 }
 
-/// The waiting invitation with this secret, if who sent it still could.
+/// Finds the pending invitation with this secret, provided that its sender is still allowed to send it.
 async fn standing(tx: &Tx, system: &System, secret: &str, lock: bool) -> Result<(Invitation, Roster), Error> {
     let hash = secret::fingerprint(secret);
     let mut invitation = invitations::by_hash(tx, &hash, system.now(), false).await?;
@@ -288,7 +276,7 @@ async fn standing(tx: &Tx, system: &System, secret: &str, lock: bool) -> Result<
     if stands { Ok((invitation, roster)) } else { Err(Error::NotFound(t!(errors.invitation))) }
 }
 
-/// Invites the first owner of a new organization, on behalf of nobody in it; gives the address.
+/// Invites the first owner of a new organization, without a sender, and returns the link.
 pub(super) async fn of_first_owner(
     tx: &Tx,
     system: &System,

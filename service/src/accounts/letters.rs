@@ -1,4 +1,4 @@
-//! What mails about accounts say. Links get their secrets here, so that none waits in the database.
+//! Composes account emails. Link secrets are generated here, at send time, so that queued mails never contain one.
 
 use super::{email, invitations, recovery};
 use crate::store::account_mails::{About, AccountMail};
@@ -7,10 +7,11 @@ use crate::{Error, System};
 use chrono::TimeDelta;
 use messages::mail::{AccountNews, Letter, account_letter};
 
-/// For how long someone waits for a link that they asked for. What couldn't be sent by then would only surprise them.
+/// Requested password reset and verification emails are dropped after this delay, because the user no longer expects
+/// them.
 const AWAITED: TimeDelta = TimeDelta::hours(1);
 
-/// The name of the reader, if it is known, and their letter; `None` where there is nothing to tell any more.
+/// Returns the recipient's name (empty if unknown) and the email's content, or `None` if the email is obsolete.
 pub(crate) async fn compose(tx: &Tx, system: &System, mail: &AccountMail) -> Result<Option<(String, Letter)>, Error> {
     let mut name = match mail.login {
         Some(login) => logins::find(tx, login).await?.map(|login| login.name).unwrap_or_default(),
@@ -45,7 +46,7 @@ pub(crate) async fn compose(tx: &Tx, system: &System, mail: &AccountMail) -> Res
         }
     };
     if news == AccountNews::AddressTaken {
-        // It goes to someone else.
+        // The recipient isn't the user who requested the email, so leave out that user's name.
         name.clear();
     }
     Ok(Some((name, account_letter(&news, system.base_url()))))

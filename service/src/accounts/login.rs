@@ -1,4 +1,4 @@
-//! Logging in, changing the password, and choosing among one's organizations.
+//! Password login, password changes, and choosing the current organization.
 
 use super::{SignedIn, password};
 use crate::store::account_mails::{self, About};
@@ -10,12 +10,11 @@ use governance::{FieldErrors, Refusal};
 use secrecy::SecretString;
 use std::net::IpAddr;
 
-/// Logs in with an address and a password, from a network address. Takes as long and says the same
-/// whether the account exists or not. The organization is the first by name.
+/// Logs in with an email address and a password, into the user's first organization by name. The response and its
+/// timing are the same whether or not the account exists.
 ///
-/// # Errors
-/// [`Error::TooMany`] attempts, [`Error::BadCredentials`] also for somebody who is no active
-/// member anywhere; [`Error::Conflict`] where passwords are turned off.
+/// Fails with [`Error::BadCredentials`] also if the user has no active membership, and with [`Error::Conflict`] if
+/// passwords are turned off.
 #[tracing::instrument(skip_all)]
 pub async fn login(system: &System, email: &str, password: &SecretString, address: IpAddr) -> Result<SignedIn, Error> {
     let email = email.trim().to_lowercase();
@@ -30,10 +29,9 @@ pub async fn login(system: &System, email: &str, password: &SecretString, addres
     Ok(SignedIn { login: login.id, organization: first.organization.id })
 }
 
-/// The login with this address, if the password is its.
+/// Returns the login with this email address, if the password is correct. Counts toward the account's rate limit.
 ///
-/// # Errors
-/// [`Error::TooMany`] attempts at this account, [`Error::BadCredentials`]; [`Error::Conflict`] where passwords are turned off.
+/// Fails with [`Error::BadCredentials`] otherwise, or with [`Error::Conflict`] if passwords are turned off.
 pub(super) async fn prove(system: &System, email: &str, password: &SecretString) -> Result<logins::Login, Error> {
     password::allowed(system)?;
     system.attempts().at(email)?;
@@ -43,11 +41,8 @@ pub(super) async fn prove(system: &System, email: &str, password: &SecretString)
     login.filter(|_| right).ok_or(Error::BadCredentials)
 }
 
-/// Checks the password of someone who is logged in and has no second factor.
-///
-/// # Errors
-/// [`Error::Invalid`] with the field `password`; [`Error::TooMany`] attempts; [`Refusal::StepUpRequired`] of someone who has
-/// a second factor.
+/// Checks the password of a logged-in user. Fails with [`Refusal::StepUpRequired`] if they have a second factor, which
+/// they must use instead.
 #[tracing::instrument(skip_all)]
 pub async fn confirm_password(system: &System, login: LoginId, password: &SecretString) -> Result<(), Error> {
     let tx = system.store.read().await?;
@@ -62,11 +57,7 @@ pub async fn confirm_password(system: &System, login: LoginId, password: &Secret
     }
 }
 
-/// Changes a password and ends every session of the login but the one to `keep`, and its one-time links.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields `old` and `new`; [`Error::TooMany`] attempts; [`Error::Conflict`] where passwords are
-/// turned off.
+/// Changes the password, invalidates the login's one-time links, and ends all its sessions except `keep`.
 #[tracing::instrument(skip_all)]
 pub async fn change_password(
     system: &System,
@@ -96,26 +87,22 @@ pub async fn change_password(
     tx.commit().await
 }
 
-/// The organizations in which a login is an active member, by name.
+/// Returns the login's active memberships, sorted by organization name.
 #[tracing::instrument(skip_all)]
 pub async fn memberships(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     members::memberships(&system.store.read_single().await?, login).await
 }
 
-/// On whose behalf a login acts: as the member of the chosen organization, or where it is none (any
-/// more), of the first one by name.
+/// Builds the [`Caller`] for a login in `organization`. Falls back to the first organization by name if the login isn't
+/// a member there.
 ///
-/// # Errors
-/// [`Error::Unauthenticated`] where the login is no active member anywhere.
+/// Fails with [`Error::Unauthenticated`] if the login has no active membership.
 #[tracing::instrument(skip_all)]
 pub async fn caller(system: &System, login: LoginId, organization: Option<OrganizationId>) -> Result<Caller, Error> {
     caller_among(&memberships(system, login).await?, organization)
 }
 
-/// The same where the login's memberships are known.
-///
-/// # Errors
-/// As [`caller`].
+/// Builds the [`Caller`] like [`caller`], from memberships that are already loaded.
 pub fn caller_among(memberships: &[Membership], organization: Option<OrganizationId>) -> Result<Caller, Error> {
     let chosen = memberships.iter().find(|held| Some(held.organization.id) == organization);
     let held = chosen.or(memberships.first()).ok_or(Error::Unauthenticated)?;

@@ -1,24 +1,24 @@
-//! Accounts: who somebody is, before and beside what they may do in an organization.
+//! Accounts and authentication, independent of permissions in an organization.
 //!
-//! | module | verbs |
+//! | module | purpose |
 //! |---|---|
-//! | [`setup`] | the first organization and owner, by a one-time address |
-//! | [`bootstrap`] | the same without a browser |
-//! | [`organizations`] | further organizations, by the installation's administrator |
+//! | [`setup`] | create the first organization and owner through a one-time link |
+//! | [`bootstrap`] | create them from the configuration instead |
+//! | [`organizations`] | create more organizations, as the server administrator |
 //! | [`login`] | log in, change the password, choose an organization |
-//! | [`recovery`] | choose a new password without the old one, by a one-time link |
-//! | [`email`] | whether an email address is verified, and changing it |
-//! | [`sessions`] | what the web layer keeps of a browser |
-//! | [`browsers`] | with what people log in, and mail when that is new |
-//! | [`invitations`] | join by a one-time address |
-//! | [`providers`] | log in with the account of a provider |
-//! | [`code_hosts`] | the caller's names at GitHub and GitLab |
-//! | [`password`], [`attempts`] | how passwords are hashed, and how often they may be tried |
+//! | [`recovery`] | reset a password through a one-time link |
+//! | [`email`] | verify and change an email address |
+//! | [`sessions`] | store browser sessions for the web layer |
+//! | [`browsers`] | recognize browsers, and send an email when a new one logs in |
+//! | [`invitations`] | join through a one-time link |
+//! | [`providers`] | single sign-on |
+//! | [`code_hosts`] | the caller's GitHub and GitLab usernames |
+//! | [`password`], [`attempts`] | password hashing and rate limits |
 //! | [`factors`] | passkeys, authenticator apps and recovery codes |
 //!
-//! A login is an email address and mostly a password, and may be a member of any number of organizations.
-//! One-time addresses and tokens are secrets of 190 bits of which only the SHA-256 is kept. What
-//! an address leads to never depends on anything but the secret in it.
+//! A login has an email address and usually a password, and can be a member of any number of organizations. One-time
+//! links and tokens are 190-bit secrets, and only their SHA-256 is stored. The secret alone determines what a link
+//! opens.
 
 pub mod attempts;
 pub mod bootstrap;
@@ -41,7 +41,7 @@ pub use email::is_verified;
 
 use governance::ids::{LoginId, OrganizationId};
 
-/// Somebody who proved who they are, and the organization that they enter.
+/// An authenticated login, and the organization that its session starts in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SignedIn {
     pub login: LoginId,

@@ -1,4 +1,4 @@
-//! Further organizations, created by the installation's administrator on the command line.
+//! Creates additional organizations, for the server administrator's command line.
 
 use super::founding::{Founded, enrol, found};
 use super::{invitations, is_verified};
@@ -8,11 +8,9 @@ use governance::FieldErrors;
 use governance::event::{Actor, Happening};
 use governance::zone::Tz;
 
-/// Creates an organization for an owner, and tells in a sentence what came of it: an existing login
-/// whose address is verified becomes its owner at once, otherwise the sentence holds an address that lets the owner join.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields `name` and `email`.
+/// Creates an organization, and returns a message that describes the result. If `owner_email` is the verified address
+/// of a login, that login becomes the owner immediately. Otherwise the message contains an invitation link for the
+/// owner.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<String, Error> {
     let mut errors = FieldErrors::default();
@@ -23,7 +21,7 @@ pub async fn create(system: &System, name: &str, owner_email: &str) -> Result<St
     let tx = system.store.write().await?;
     let Founded { id, owner } = found(&tx, system, &name, Tz::UTC).await?;
     let known = logins::by_email(&tx, &email).await?;
-    // Somebody else could have joined elsewhere with this address.
+    // An unverified login can belong to someone else, who joined another organization with this address.
     let verified = match &known {
         Some(login) => is_verified(&tx, login.id).await?,
         None => false,

@@ -1,4 +1,4 @@
-//! Passwords: argon2id, away from the threads that serve, and a few at a time.
+//! Validates passwords, and hashes them with argon2id on blocking threads, a few at a time.
 
 use crate::blocking::blocking;
 use crate::store::logins::Login;
@@ -11,23 +11,23 @@ use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// How passwords are hashed.
+/// A password hasher with a concurrency limit.
 #[derive(Clone, Debug)]
 pub struct Hashing {
     params: Params,
-    /// Each hash takes its memory: many at once would take all of it.
+    /// Limits concurrent hashes, which could otherwise exhaust memory.
     turns: Arc<Semaphore>,
 }
 
 impl Default for Hashing {
-    /// argon2id with 19 MiB, two passes, one lane (the OWASP minimum).
+    /// Uses argon2id with 19 MiB, two passes and one lane (the OWASP minimum).
     fn default() -> Self {
         Self::with(Params::DEFAULT)
     }
 }
 
 impl Hashing {
-    /// As cheap as argon2 allows. Worthless against an attacker.
+    /// Uses the cheapest parameters that argon2 allows. Not secure.
     pub fn for_tests() -> Self {
         Self::with(Params::new(Params::MIN_M_COST, Params::MIN_T_COST, 1, None).unwrap_or(Params::DEFAULT))
     }
@@ -40,7 +40,7 @@ impl Hashing {
         Argon2::new(Algorithm::Argon2id, Version::V0x13, self.params.clone())
     }
 
-    /// The hash of a password, with its parameters and a new salt (a PHC string).
+    /// Hashes a password with a new salt, and returns a PHC string.
     pub(crate) async fn hash(&self, password: &SecretString) -> Result<String, Error> {
         let (argon2, password) = (self.argon2(), password.clone());
         self.work(move || {
@@ -50,8 +50,8 @@ impl Hashing {
         .await
     }
 
-    /// Whether a password has this hash. Without a hash, or with an empty one, the same work is done for nothing, so
-    /// that time does not tell whether there is one.
+    /// Returns whether the password matches `hash`. If the hash is missing or empty, the password is hashed anyway, so
+    /// that timing doesn't reveal it.
     pub(crate) async fn verify(&self, password: &SecretString, hash: Option<&str>) -> Result<bool, Error> {
         let Some(hash) = hash.filter(|hash| !hash.is_empty()).map(str::to_owned) else {
             self.hash(password).await?;
@@ -70,7 +70,7 @@ impl Hashing {
         job: impl FnOnce() -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let turn = self.turns.clone().acquire_owned().await.or_internal()?;
-        // The work holds the turn: it goes on, with its memory, when nobody waits for it any more.
+        // The job owns the permit, because it keeps running and using memory even if the caller is cancelled.
         let job = move || {
             let _turn = turn;
             job()
@@ -79,10 +79,7 @@ impl Hashing {
     }
 }
 
-/// Whether people can log in with passwords here.
-///
-/// # Errors
-/// [`Error::Conflict`] where they can't.
+/// Fails with [`Error::Conflict`] if password login is turned off.
 pub(super) fn allowed(system: &System) -> Result<(), Error> {
     if system.has_passwords() {
         return Ok(());
@@ -90,17 +87,17 @@ pub(super) fn allowed(system: &System) -> Result<(), Error> {
     Err(Error::Conflict(t!(accounts.passwords_off).to_owned()))
 }
 
-/// Whether somebody can log in to this login with its password.
+/// Returns whether password login is turned on and the login has a password.
 pub(super) fn works(system: &System, login: &Login) -> bool {
     system.has_passwords() && login.has_password()
 }
 
-/// The hash of the first password of a login; none where passwords are turned off, and then it may be missing.
+/// Hashes the password of a new login. If passwords are turned off, ignores the password and returns an empty hash.
 pub(super) async fn first(system: &System, password: &SecretString) -> Result<String, Error> {
     if system.has_passwords() { system.hashing().hash(password).await } else { Ok(String::new()) }
 }
 
-/// Checks a new password: at least 8 characters, at most 1000 bytes, not the email address.
+/// Validates a new password: at least 8 characters, at most 1000 bytes, and not the email address.
 pub(super) fn check(errors: &mut FieldErrors, field: &str, password: &SecretString, email: &str) {
     let password = password.expose_secret();
     if password.is_empty() {

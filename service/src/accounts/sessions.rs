@@ -1,4 +1,4 @@
-//! What the web layer keeps of a browser. It knows cookies and lifetimes; here are only records.
+//! Stores browser session records. The web layer handles cookies and lifetimes.
 
 use super::browsers::KNOWN;
 use crate::store::{account_links, known_browsers, sessions};
@@ -7,7 +7,7 @@ use governance::ids::LoginId;
 
 pub use crate::store::sessions::{Record, key};
 
-/// Adds a session; false where its id is taken, for the web layer to choose another.
+/// Inserts a session. Returns `false` if its id is taken, so that the web layer can choose another.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, record: &Record) -> Result<bool, Error> {
     let tx = system.store.write().await?;
@@ -16,13 +16,13 @@ pub async fn create(system: &System, record: &Record) -> Result<bool, Error> {
     Ok(created)
 }
 
-/// The session, unless it has expired.
+/// Loads a session, unless it has expired.
 #[tracing::instrument(skip_all)]
 pub async fn load(system: &System, id: &str) -> Result<Option<Record>, Error> {
     sessions::find(&system.store.read_single().await?, id, system.now()).await
 }
 
-/// Changes a session. One that was ended meanwhile stays ended, and the time of its creation stays.
+/// Updates a session, keeping its creation time. A session that has ended in the meantime isn't restored.
 #[tracing::instrument(skip_all)]
 pub async fn save(system: &System, record: &Record) -> Result<(), Error> {
     let tx = system.store.write().await?;
@@ -30,7 +30,6 @@ pub async fn save(system: &System, record: &Record) -> Result<(), Error> {
     tx.commit().await
 }
 
-/// Ends a session.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, id: &str) -> Result<(), Error> {
     let tx = system.store.write().await?;
@@ -38,8 +37,7 @@ pub async fn delete(system: &System, id: &str) -> Result<(), Error> {
     tx.commit().await
 }
 
-/// Removes expired sessions, with one-time links that expired and browsers that weren't used for long; tells how many sessions
-/// there were.
+/// Purges expired sessions, expired one-time links and long-unused browsers. Returns the number of sessions purged.
 #[tracing::instrument(skip_all)]
 pub async fn delete_expired(system: &System) -> Result<u64, Error> {
     let now = system.now();
@@ -51,7 +49,7 @@ pub async fn delete_expired(system: &System) -> Result<u64, Error> {
     Ok(count)
 }
 
-/// Logs out everywhere, but for one session if it is named.
+/// Ends all of a login's sessions, other than `except`.
 #[tracing::instrument(skip_all)]
 pub async fn delete_of_login(system: &System, login: LoginId, except: Option<&str>) -> Result<(), Error> {
     let tx = system.store.write().await?;
@@ -59,10 +57,8 @@ pub async fn delete_of_login(system: &System, login: LoginId, except: Option<&st
     tx.commit().await
 }
 
-/// Ends one session of a login, by what it is kept under.
-///
-/// # Errors
-/// [`Error::NotFound`] where it has ended already, or is someone else's.
+/// Ends one of a login's sessions, identified by its storage key. Fails with [`Error::NotFound`] if it has already
+/// ended or belongs to another login.
 #[tracing::instrument(skip_all)]
 pub async fn end(system: &System, login: LoginId, key: &str) -> Result<(), Error> {
     let tx = system.store.write().await?;
@@ -72,7 +68,7 @@ pub async fn end(system: &System, login: LoginId, key: &str) -> Result<(), Error
     tx.commit().await
 }
 
-/// The live sessions of a login, the newest first.
+/// Lists a login's active sessions, newest first.
 #[tracing::instrument(skip_all)]
 pub async fn list_of_login(system: &System, login: LoginId) -> Result<Vec<Record>, Error> {
     sessions::of_login(&system.store.read().await?, login, system.now()).await

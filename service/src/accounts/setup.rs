@@ -1,4 +1,4 @@
-//! The first organization and its owner, by a one-time address that the server prints.
+//! Creates the first organization and its owner, through a one-time link that the server prints.
 
 use super::SignedIn;
 use super::founding::{enrol, found};
@@ -12,19 +12,15 @@ use governance::event::{Actor, Happening};
 use governance::wire::accounts::SetupBody;
 use secrecy::SecretString;
 
-/// How long the address can be used.
 const LASTS: TimeDelta = TimeDelta::minutes(30);
 
-/// Whether there is no organization yet.
+/// Returns whether setup is still needed, because no organization exists.
 #[tracing::instrument(skip_all)]
 pub async fn needed(system: &System) -> Result<bool, Error> {
     Ok(!organizations::any(&system.store.read().await?).await?)
 }
 
-/// A new address for the set-up, in the place of all older ones.
-///
-/// # Errors
-/// [`Error::Conflict`] where there is an organization already.
+/// Creates a setup link, replacing all older ones. Fails with [`Error::Conflict`] if an organization already exists.
 #[tracing::instrument(skip_all)]
 pub async fn link(system: &System) -> Result<String, Error> {
     let secret = secret::random();
@@ -38,10 +34,7 @@ pub async fn link(system: &System) -> Result<String, Error> {
     Ok(format!("{}/setup/{secret}", system.base_url()))
 }
 
-/// Whether the address with this secret can be used.
-///
-/// # Errors
-/// [`Error::NotFound`] where it cannot, or no longer.
+/// Fails with [`Error::NotFound`] if the setup link with this secret is unknown or no longer valid.
 #[tracing::instrument(skip_all)]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
@@ -49,10 +42,7 @@ pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     if open && !organizations::any(&tx).await? { Ok(()) } else { Err(gone()) }
 }
 
-/// Creates the organization, its built-in roles and its owner, and uses the address up.
-///
-/// # Errors
-/// [`Error::NotFound`] as [`check`], [`Error::Invalid`] with the fields of [`SetupBody`].
+/// Creates the organization, its built-in roles and its owner, and consumes the setup link.
 #[tracing::instrument(skip_all)]
 pub async fn complete(system: &System, secret: &str, body: SetupBody) -> Result<SignedIn, Error> {
     check(system, secret).await?;

@@ -1,4 +1,4 @@
-//! Archiving an action, and taking it back.
+//! Archives and restores custom actions.
 
 use super::{named, show};
 use crate::policies::ChangeReason;
@@ -8,10 +8,9 @@ use governance::action::CustomKey;
 use governance::policy::Change;
 use governance::wire::actions::ActionView;
 
-/// Archives an action: no new request can name it. Requests that are open go on. Needs `policies.manage`.
+/// Archives an action, so that new requests can't use it. Open requests continue. Needs `policies.manage`.
 ///
-/// # Errors
-/// [`Error::NotFound`], a missing permission; [`Error::Conflict`] while a policy names it, and for a built-in action.
+/// Fails with [`Error::Conflict`] if a policy names the action, or the action is built in.
 #[tracing::instrument(skip_all)]
 pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
     let action = named(key);
@@ -19,10 +18,7 @@ pub async fn archive(system: &System, caller: &Caller, key: CustomKey) -> Result
     show(system, caller, action).await
 }
 
-/// Makes an archived action available again. Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission; [`Error::Conflict`] for a built-in action.
+/// Restores an archived action. Needs `policies.manage`. Fails with [`Error::Conflict`] for a built-in action.
 #[tracing::instrument(skip_all)]
 pub async fn restore(system: &System, caller: &Caller, key: CustomKey) -> Result<ActionView, Error> {
     let action = named(key);

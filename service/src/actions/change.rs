@@ -1,4 +1,4 @@
-//! Changing what an action means.
+//! Updates the definition of a custom action.
 
 use super::schema::with_faults;
 use super::{named, schema_faults, show};
@@ -10,12 +10,11 @@ use governance::action::{ActionBody, CustomKey};
 use governance::policy::Change;
 use governance::wire::actions::ActionView;
 
-/// Gives an action another meaning. Its key stays, and requests keep the meaning with which they were opened. Needs
-/// `policies.manage`.
+/// Updates an action's definition. The key can't change, and existing requests keep the definition that they were
+/// opened with. Needs `policies.manage`.
 ///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ActionBody`], a missing permission; [`Error::Conflict`] where
-/// it would lead out of a policy or a freeze, where the action's schema is left out, and for a built-in action.
+/// Fails with [`Error::Conflict`] if the change would exempt the action from a policy or a freeze, if the body omits
+/// the action's existing schema, or if the action is built in.
 #[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, key: CustomKey, body: &ActionBody) -> Result<ActionView, Error> {
     let action = named(key);

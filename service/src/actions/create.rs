@@ -1,4 +1,4 @@
-//! Defining an action.
+//! Creates custom actions.
 
 use super::schema::with_faults;
 use super::{schema_faults, show};
@@ -9,11 +9,8 @@ use governance::action::ActionBody;
 use governance::policy::{Change, ChangeSet};
 use governance::wire::actions::ActionView;
 
-/// Defines an action. Policies for every action protect it from the start. Where the organization has the very same one
-/// already, that one is given. Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`ActionBody`], a missing permission.
+/// Creates a custom action, or returns an identical one that already exists. Policies that cover all actions protect it
+/// immediately. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, caller: &Caller, body: &ActionBody) -> Result<ActionView, Error> {
     let action = with_faults(body.check(), schema_faults(system, body).await?)?;

@@ -1,5 +1,5 @@
-//! The actions that an organization protects: the built-in ones, and those that it defines itself. Changes go the way of
-//! policies ([`crate::policies::change`]), so that a policy file can make both at once.
+//! An organization's built-in and custom actions. Changes use the same path as policy changes
+//! ([`crate::policies::change`]), so that a policy file can change both at once.
 
 mod archive;
 mod change;
@@ -19,29 +19,23 @@ use governance::action::{Action, ActionBody, Actions, CustomKey};
 use governance::wire::actions::ActionView;
 use governance::wire::directory::TokenScope;
 
-/// All actions of the caller's organization. Every member may see them.
-///
-/// # Errors
-/// A token without the scope for it.
+/// Returns all actions of the caller's organization. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn known(system: &System, caller: &Caller) -> Result<Actions, Error> {
-    // Who may change them is shown them.
+    // A token that can change actions can also read them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     Ok(facts::directory(&tx, caller.organization).await?.actions().clone())
 }
 
-/// One action.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns the details of one action.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, action: Action) -> Result<ActionView, Error> {
     ActionView::of(action, &known(system, caller).await?).ok_or(Error::NotFound(t!(errors.action)))
 }
 
-/// The action that a key names. That of a built-in one is a key, too.
+/// Returns the built-in action with this key, or else the custom action.
 fn named(key: CustomKey) -> Action {
     key.as_str().parse().unwrap_or(Action::Custom(key))
 }

@@ -1,4 +1,4 @@
-//! Which policies protect an action.
+//! Finds the policies that protect an action.
 
 use crate::store::facts;
 use crate::{Caller, Error, System};
@@ -9,7 +9,7 @@ use governance::policy::{Mode, Policy};
 use governance::wire::Ref;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How many policies protect each action somewhere. Archived actions are missing.
+/// Counts the policies that protect each action on at least one target. Archived actions are omitted.
 #[tracing::instrument(skip_all)]
 pub async fn protected(system: &System, caller: &Caller) -> Result<BTreeMap<Action, usize>, Error> {
     let tx = system.store.read().await?;
@@ -20,7 +20,7 @@ pub async fn protected(system: &System, caller: &Caller) -> Result<BTreeMap<Acti
     Ok(facts.directory.actions().all().map(|known| (known.action, count(known.action))).collect())
 }
 
-/// The policies that protect an action somewhere, by name.
+/// Returns the policies that protect an action on at least one target, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn protecting(system: &System, caller: &Caller, action: Action) -> Result<Vec<Ref>, Error> {
     let tx = system.store.read().await?;
@@ -32,7 +32,7 @@ pub async fn protecting(system: &System, caller: &Caller, action: Action) -> Res
     Ok(found.map(|policy| Ref::new(policy.id.0, &policy.template.name)).collect())
 }
 
-/// Bindings that only observe protect nothing.
+/// Returns the actions that a policy protects. Bindings in observe mode don't count.
 fn protected_by(policy: &Policy, facts: &Facts) -> BTreeSet<Action> {
     let enforced = facts.policies.bindings_of(policy.id).filter(|binding| binding.mode == Mode::Enforce);
     protected_actions(&policy.template, &enforced.map(|binding| binding.place).collect(), &facts.directory)

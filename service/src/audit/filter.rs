@@ -1,4 +1,4 @@
-//! What a timeline is narrowed by, as addresses and interfaces write it.
+//! The audit log filter, as written in URLs and API calls, and its resolution to database criteria.
 
 use crate::Error;
 use crate::store::log::Criteria;
@@ -9,34 +9,35 @@ use governance::ids::{BreakGlassSessionId, ClusterId, EnvironmentId, Organizatio
 use governance::people::Roster;
 use governance::resources::{Directory, Target};
 
-/// What to look for; absent parts do not restrict. What names something that does not exist finds
-/// nothing. What was deleted is still found by its id.
+/// Criteria for searching the audit log. Absent fields match everything, and an unknown name matches nothing. Deleted
+/// resources can still be found by id.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
     /// A member by id, email address or name, or a service account by id or name.
     pub actor: Option<String>,
-    /// Kinds of events; several are alternatives.
+    /// Matches events of any of these kinds.
     pub kinds: Vec<EventKind>,
-    /// By slug or id; its environments belong to it.
+    /// A project by slug or id, including its environments.
     pub project: Option<String>,
-    /// By `project/name`, by name within the project that is given, or by id.
+    /// An environment by `project/name`, by name within `project`, or by id.
     pub environment: Option<String>,
-    /// By slug or id; what happened in environments belongs to the cluster that hosted them then.
+    /// A cluster by slug or id, including the environments that it hosted at the time of the event.
     pub cluster: Option<String>,
-    /// By number, with or without `#`, or by id.
+    /// A request by number, with or without `#`, or by id.
     pub request: Option<String>,
     /// A break-glass session.
     pub session: Option<BreakGlassSessionId>,
-    /// Not before.
+    /// Start of the time range, inclusive.
     pub from: Option<Timestamp>,
-    /// Before.
+    /// End of the time range, exclusive.
     pub until: Option<Timestamp>,
+    /// Matches only events that are flagged as important.
     pub prominent: bool,
-    /// A part of what an event is about or of its detail, in upper or lower case.
+    /// Text to find in an event's subject or detail, ignoring case.
     pub text: Option<String>,
 }
 
-/// Who and what there is to be named.
+/// An organization's members and resources, for resolving names in filters and exports.
 pub(super) struct Scene {
     pub organization: OrganizationId,
     pub roster: Roster,
@@ -50,11 +51,11 @@ impl Scene {
     }
 }
 
-/// How long what is looked for can be, in characters: about what an address can hold.
+/// Limit on the search text, roughly the length that fits in a URL.
 const TEXT_MOST: usize = 1_000;
 
 impl Filter {
-    /// Its criteria; `None` where it names something that does not exist.
+    /// Resolves the filter to database criteria. Returns `None` if it names something that doesn't exist.
     pub(super) async fn criteria(&self, tx: &Tx, scene: &Scene) -> Result<Option<Criteria>, Error> {
         let request = match given(self.request.as_deref()) {
             Some(text) => match request(tx, scene.organization, text).await? {
@@ -84,7 +85,7 @@ impl Filter {
         })
     }
 
-    /// What it asks for, in words and by the names of now; empty for everything.
+    /// Describes the filter in words, using current names. Returns an empty string if the filter matches everything.
     pub(super) fn says(&self, scene: &Scene) -> String {
         let directory = &scene.directory;
         let within = given(self.project.as_deref()).and_then(|text| project(text, directory));
@@ -126,18 +127,19 @@ impl Filter {
     }
 }
 
-/// What stands in a filter by the name that it has now, or as it stands there.
+/// Returns the current name of the item that a filter value refers to, or the value itself if it can't be resolved.
 fn said(text: &Option<String>, name: impl FnOnce(&str) -> Option<String>) -> Option<String> {
     let text = given(text.as_deref())?;
     Some(name(text).unwrap_or_else(|| text.to_owned()))
 }
 
-/// A text that says something.
+/// Trims the text, and returns `None` if it's empty.
 fn given(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }
 
-/// What a text names, if there is one: the outer `None` where it names nothing.
+/// Resolves an optional filter value. Returns `Some(None)` if the value is absent, and `None` if `find` doesn't know
+/// it.
 pub(crate) fn found<T>(text: Option<&str>, find: impl FnOnce(&str) -> Option<T>) -> Option<Option<T>> {
     match given(text) {
         Some(text) => find(text).map(Some),
@@ -145,7 +147,7 @@ pub(crate) fn found<T>(text: Option<&str>, find: impl FnOnce(&str) -> Option<T>)
     }
 }
 
-/// The resources that a project, an environment and a cluster name; `None` where one of them names nothing.
+/// Resolves project, environment and cluster names to a target. Returns `None` if any of them is unknown.
 pub(crate) fn place(
     [in_project, in_environment, at_cluster]: [&Option<String>; 3],
     directory: &Directory,
@@ -162,7 +164,7 @@ fn project(text: &str, directory: &Directory) -> Option<ProjectId> {
 
 fn environment(text: &str, within: Option<ProjectId>, directory: &Directory) -> Option<EnvironmentId> {
     let found = directory.find_environment(within, text).or_else(|| directory.find_environment_path(text));
-    // What was deleted is known by its id alone.
+    // A deleted environment can only be found by its id.
     let id = || text.rsplit('/').next()?.trim().parse().ok();
     found.map(|environment| environment.id).or_else(id)
 }
@@ -179,8 +181,8 @@ async fn request(tx: &Tx, organization: OrganizationId, text: &str) -> Result<Op
     }
 }
 
-/// What a text looks for; `None` where no stored text holds it.
+/// Returns the search text, or `None` if it can't match because it's too long or contains NUL.
 pub(crate) fn searched(text: &str) -> Option<String> {
-    // No stored text holds NUL, and PostgreSQL does not even take it as a parameter.
+    // Stored text never contains NUL, and PostgreSQL rejects it as a parameter.
     (!text.contains('\0') && text.chars().count() <= TEXT_MOST).then(|| text.to_owned())
 }

@@ -1,11 +1,12 @@
-//! The key that signs checkpoints.
+//! The key that signs audit checkpoints.
 //!
-//! It comes from a file, or the database keeps it and it is made at the first start. From then on a key that is
-//! not there any more, or not as it was, is never replaced by another one: an auditor could not tell that from an
-//! exchange. Instead it is told, in the process's log, on `/audit` and by the verification. Until it is there again
-//! nothing is signed, and what needs the key answers [`Error::Conflict`] with the reason; the log is written and
-//! verified as ever. Whoever lost a key for good begins a new one by putting it into a file and naming that in the
-//! settings, which is a deed of whoever runs the installation.
+//! The key comes from a file, or is generated at the first start and stored in the database. A key that later goes
+//! missing or changes is never replaced automatically, because an auditor couldn't tell that from tampering. Instead,
+//! the problem is reported in the process log, on `/audit` and by the verification.
+//!
+//! Until the key is back, nothing is signed, and operations that need it fail with [`Error::Conflict`]. Events are
+//! still recorded and verified. If the key is lost for good, the server administrator must put a new one in a file and
+//! name that file in the settings.
 
 use crate::store::Tx;
 use crate::store::audit::{Place, any_signed, keep_key, kept_key, known_keys};
@@ -16,10 +17,7 @@ use governance::audit::{PublicKey, SigningKey};
 use governance::wire::audit::AuditKeyView;
 use secrecy::{ExposeSecret, SecretString};
 
-/// The key of a text: 64 hexadecimal digits, with or without space around them.
-///
-/// # Errors
-/// [`Error::Invalid`] for any other text.
+/// Parses a signing key from 64 hexadecimal digits, ignoring surrounding whitespace.
 pub fn read_key(text: &SecretString) -> Result<SigningKey, Error> {
     let mut bytes = [0; 32];
     hex::decode_to_slice(text.expose_secret().trim(), &mut bytes)
@@ -27,24 +25,21 @@ pub fn read_key(text: &SecretString) -> Result<SigningKey, Error> {
     Ok(SigningKey::from_bytes(&bytes))
 }
 
-/// Why there is no key to sign with: a sentence without a full stop.
+/// The reason that no signing key is available, as a sentence without a final period.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Keyless(pub String);
 
-/// What needs the key clashes with its being away.
 impl From<Keyless> for Error {
     fn from(Keyless(why): Keyless) -> Self {
         Self::Conflict(t!(audit.cannot_sign, why))
     }
 }
 
-/// The key that signs: the one from outside of the database where there is to be one, else the one that the
-/// database keeps, made at the first call. Processes that start together come to the same one. It is known
-/// from then on, so that what it signs can be verified when another one is used. Ask for it before a transaction,
-/// not within one: the first call writes.
+/// Returns the signing key, or the reason that it's unavailable. Uses the configured key if there is one. Otherwise
+/// uses the key in the database, which the first call generates. Processes that start concurrently agree on one key.
+/// The public key is stored, so that its signatures can still be verified after a key change.
 ///
-/// # Errors
-/// The database cannot be read or written; within, why there is no key.
+/// Call this outside a transaction, because the first call writes.
 #[tracing::instrument(skip_all)]
 pub async fn signer(system: &System) -> Result<Result<SigningKey, Keyless>, Error> {
     for _ in 0..2 {
@@ -72,15 +67,15 @@ pub async fn signer(system: &System) -> Result<Result<SigningKey, Keyless>, Erro
                 tx.commit().await?;
                 return Ok(Ok(key));
             }
-            // Another process was faster.
+            // Another process stored a key first.
             Err(Error::Conflict(_)) => {}
             Err(error) => return Err(error),
         }
     }
-    Err(Error::internal("the audit key is neither there nor can it be made"))
+    Err(Error::internal("failed to load or create the audit signing key"))
 }
 
-/// The key that the database keeps; `None` where one may be made.
+/// Loads the signing key from the database. The inner `None` means that a new key can be generated.
 async fn kept(tx: &Tx) -> Result<Result<Option<SigningKey>, Keyless>, Error> {
     Ok(match kept_key(tx).await? {
         Ok(None) if any_signed(tx).await? => Err(Keyless(t!(audit.key_missing).to_owned())),
@@ -89,29 +84,22 @@ async fn kept(tx: &Tx) -> Result<Result<Option<SigningKey>, Keyless>, Error> {
     })
 }
 
-/// The same for what cannot do without.
-///
-/// # Errors
-/// [`Error::Conflict`] where there is no key, with the reason.
+/// Returns the signing key. Fails with [`Error::Conflict`], which gives the reason, if the key is unavailable.
 #[tracing::instrument(skip_all)]
 pub async fn signing_key(system: &System) -> Result<SigningKey, Error> {
     Ok(signer(system).await??)
 }
 
-/// The key that verifies checkpoints of all organizations, as it is now. Needs `audit.read`.
-///
-/// # Errors
-/// A missing permission; [`Error::Conflict`] where there is no key.
+/// Returns the current public key, which verifies the checkpoints of all organizations. Needs `audit.read`. Fails with
+/// [`Error::Conflict`] if the key is unavailable.
 #[tracing::instrument(skip_all)]
 pub async fn public_key(system: &System, caller: &Caller) -> Result<AuditKeyView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
     Ok(installation_key(system).await?.into())
 }
 
-/// The same for whoever runs the installation.
-///
-/// # Errors
-/// [`Error::Conflict`] where there is no key.
+/// Returns the current public key without a permission check, for the server administrator. Fails with
+/// [`Error::Conflict`] if the key is unavailable.
 #[tracing::instrument(skip_all)]
 pub async fn installation_key(system: &System) -> Result<PublicKey, Error> {
     Ok(signing_key(system).await?.public())

@@ -1,4 +1,4 @@
-//! The audit log: reading it page by page and as a file, and verifying that it is what was recorded.
+//! Lists, exports and verifies the audit log.
 
 pub mod export;
 pub(crate) mod filter;
@@ -18,15 +18,13 @@ use governance::Permission;
 use governance::wire::Page;
 use governance::wire::events::EventView;
 
-/// Events that fit, the newest first; with a span of time in the filter, the latest first. Needs
-/// `audit.read`.
+/// Lists the matching events, newest first: by timestamp if the filter has a time range, and otherwise by sequence.
+/// Needs `audit.read`.
 ///
-/// A page costs the same however long the log. With a text in the filter it looks through at most
-/// [`log::search::LOOKED_AT`] events that fit otherwise, so it can hold fewer events than asked for, or
-/// none, and still have a next one.
+/// The cost of a page doesn't depend on the log's length. A text filter scans at most [`log::search::LOOKED_AT`] events
+/// that match the other criteria, so a page can be short or empty and still have a next page.
 ///
-/// # Errors
-/// A missing permission; [`Error::Invalid`] for a cursor that is none, or of another order.
+/// Fails with [`Error::Invalid`] if the cursor is malformed or belongs to the other sort order.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<EventView>, Error> {
     let after = seek.place::<Cursor>()?;

@@ -1,27 +1,27 @@
-//! Verifies the logs of all organizations, a piece at a time, and signs them. A worker calls it every minute.
+//! Incrementally verifies and signs the audit logs of all organizations. A worker runs this every minute.
 
 use super::key::{Keyless, signer};
 use super::verification::round;
 use crate::store::organizations;
 use crate::{Error, System};
 
-/// How many events of each log one round of the sweep looks at.
+/// Number of events per log that the sweep verifies in one round.
 const SWEPT: u64 = 1_000;
 
-/// One round. What goes wrong with one organization is logged and leaves the others alone; so is that nothing can be
-/// signed, which leaves the verification alone.
+/// Runs one verification round for every organization. A failure in one organization is logged and doesn't affect the
+/// others. A missing signing key is logged, and verification continues without signing.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     let key = signer(system).await?;
     if let Err(Keyless(why)) = &key {
-        tracing::error!(why, "the audit log is verified, but not signed: there is no key");
+        tracing::error!(why, "failed to sign the audit log: no signing key is available");
     }
     let key = key.ok();
     let all = organizations::all(&system.store.read().await?).await?;
     for organization in all {
         if let Err(error) = round(system, organization, SWEPT, key.as_ref()).await {
             let error = &error as &dyn std::error::Error;
-            tracing::error!(%organization, error, "the verification of an audit log failed");
+            tracing::error!(%organization, error, "failed to verify an audit log");
         }
     }
     Ok(())

@@ -1,10 +1,11 @@
-//! Whether the log is what was recorded.
+//! Verifies the integrity of the audit log.
 //!
-//! A round verifies what came since the last one, from the newest checkpoint on, and a further piece of the
-//! log in a sweep that begins again at the first event when it comes to the end. What is wrong is told once, by
-//! an event that alerts owners and who has `security.alerts`. It stays the fault of the log until a whole sweep
-//! finds nothing. Nothing that people do waits for any of this, and nobody is refused anything because of it.
-//! Where there is no key to sign with, all is verified as ever, and that nothing is signed is told.
+//! Each round verifies the events after the newest checkpoint, and advances a sweep over the whole log. The sweep
+//! restarts at the first event when it reaches the end. A fault is reported once, by an event that alerts owners and
+//! members with `security.alerts`. The log stays marked as broken until a full sweep finds no fault.
+//!
+//! Verification never delays or blocks user operations. Without a signing key, the log is still verified, and is
+//! reported as unsigned.
 
 use super::key::{Keyless, signer};
 use crate::store::audit::{self, Check, End, Unsound};
@@ -17,35 +18,25 @@ use governance::ids::OrganizationId;
 use governance::wire::audit::{VerificationStatus, VerificationView};
 use governance::{Permission, Timestamp};
 
-/// The most events that are verified because somebody asks.
 const ASKED: u64 = 100_000;
 
-/// What is known of the log. Needs `audit.read`.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the log's current verification status. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn verification(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
-    // Before the transaction, within which it could not be made.
+    // Get the key before the transaction, because creating it needs its own write transaction.
     let key = signer(system).await?;
     view(&system.store.read().await?, caller.organization, key).await
 }
 
-/// Verifies the log now. A log of at most 100,000 events is verified from the first to the newest; of a longer one,
-/// what came since the last round, and as many events from where the sweep is. Needs `audit.read`.
-///
-/// # Errors
-/// A missing permission.
+/// Verifies the log now. A log of up to 100,000 events is verified completely. For a longer log, verifies the new
+/// events and the next 100,000 events of the sweep. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn verify(system: &System, caller: &Caller) -> Result<VerificationView, Error> {
     verify_up_to(system, caller, ASKED).await
 }
 
-/// The same with another limit than 100,000 events.
-///
-/// # Errors
-/// As [`verify`].
+/// Verifies the log like [`verify`], with a custom limit on the number of events.
 #[tracing::instrument(skip_all)]
 pub async fn verify_up_to(system: &System, caller: &Caller, most: u64) -> Result<VerificationView, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
@@ -54,10 +45,7 @@ pub async fn verify_up_to(system: &System, caller: &Caller, most: u64) -> Result
     verification(system, caller).await
 }
 
-/// What is wrong with the log, for those who have to see it on every page: with `security.alerts`.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the log's current fault, if any, for the warning on every page. Needs `security.alerts`.
 #[tracing::instrument(skip_all)]
 pub async fn alarm(system: &System, caller: &Caller) -> Result<Option<Fault>, Error> {
     let tx = system.store.read().await?;
@@ -88,7 +76,7 @@ async fn view(
         checked_at,
         swept,
         swept_at,
-        // One that cannot be read is the fault.
+        // An unreadable checkpoint is already reported as the fault.
         checkpoint: audit::newest_signed(tx, organization).await?.ok().flatten(),
         key,
         unsigned,
@@ -98,11 +86,8 @@ async fn view(
     })
 }
 
-/// One round over an organization's log, of which the sweep looks at `most` events; then signs the newest event, where there
-/// is a key.
-///
-/// # Errors
-/// Only internal ones. That the log is broken is none.
+/// Runs one verification round, sweeping up to `max_events` events. Then signs the newest event if the log is intact
+/// and there is a key. A broken log is recorded as a fault, not returned as an error.
 pub(super) async fn round(
     system: &System,
     organization: OrganizationId,
@@ -121,13 +106,13 @@ pub(super) async fn round(
     organizations::lock(&tx, organization).await?;
     let known = audit::load_check(&tx, organization).await?.fault;
     check.fault = match (fault, known) {
-        // The first fault stands for all, and another round may have found it, too.
+        // Only the earliest fault is reported, and a concurrent round might already have found it.
         (Some(fault), Some(known)) if known.0.sequence <= fault.sequence => Some(known),
         (Some(fault), _) => {
             broken(&tx, system, organization, &fault).await?;
             Some((fault, now))
         }
-        // What another round found or cleared meanwhile stands.
+        // Keep any fault that a concurrent round found or cleared.
         (None, known) if known != was.fault => known,
         (None, _) => check.fault,
     };
@@ -140,16 +125,16 @@ pub(super) async fn round(
 
 async fn broken(tx: &Tx, system: &System, organization: OrganizationId, fault: &Fault) -> Result<(), Error> {
     let Fault { sequence, kind, says } = fault.clone();
-    tracing::error!(%organization, sequence, fault = %kind, says, "the audit log is not what was recorded");
+    tracing::error!(%organization, sequence, fault = %kind, says, "the audit log failed its integrity check");
     catch_up(tx, organization).await?;
     let happening = Happening::AuditBroken { sequence, fault: kind, says };
     tell_of(tx, system, organization, Actor::System, t!(subjects.audit_log).to_owned(), happening).await
 }
 
-/// What a round sees.
+/// The findings of one verification round.
 struct Seen {
     check: Check,
-    /// The newest event, where everything up to it holds.
+    /// The chain at the newest event, if the events since the last checkpoint are intact.
     head: Option<Chain>,
     fault: Option<Fault>,
 }
@@ -161,7 +146,7 @@ async fn look(tx: &Tx, organization: OrganizationId, was: &Check, most: u64, now
     let (passed, behind) = split(sweep(tx, organization, &mut check, &keys, most, now).await)?;
     let fault = [ahead, behind].into_iter().flatten().min_by_key(|fault| fault.sequence);
     if fault.is_some() {
-        // Whether it is gone, a sweep that begins now will tell.
+        // Restart the sweep, because only a full clean sweep can clear the fault.
         (check.swept, check.swept_hash) = (0, Hash::GENESIS);
     } else if passed == Some(End::Reached) {
         check.fault = None;
@@ -177,14 +162,14 @@ fn split<T>(result: Result<T, Unsound>) -> Result<(Option<T>, Option<Fault>), Er
     }
 }
 
-/// Verifies what came since the newest checkpoint.
+/// Verifies the events after the newest checkpoint.
 async fn ahead(tx: &Tx, organization: OrganizationId, check: &mut Check, keys: &Keys) -> Result<Chain, Unsound> {
     let chain = audit::verified_head(tx, organization, keys).await?;
     (check.sequence, check.hash) = (chain.sequence(), chain.hash());
     Ok(chain)
 }
 
-/// Verifies the next `most` events of the sweep; from the first event on where that is all there are.
+/// Verifies the next `max_events` events of the sweep, or the whole log if it's no longer than that.
 async fn sweep(
     tx: &Tx,
     organization: OrganizationId,
@@ -199,7 +184,7 @@ async fn sweep(
     } else {
         Chain::resume(organization, check.swept, check.swept_hash)
     };
-    // Whoever reads no more than there is does not see that it was all.
+    // A walk that stops exactly at the last event doesn't detect the end, so don't limit a whole-log walk.
     let end = audit::walk(tx, &mut chain, keys, if whole { u64::MAX } else { most }).await?;
     match end {
         End::Reached => {

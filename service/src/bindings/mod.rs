@@ -1,7 +1,7 @@
-//! Bindings: attaching templates to resources at the four levels.
+//! Binds policies to the organization, projects, clusters and environments.
 //!
-//! A change that touches an environment passes its gate (`environment.policy_update`) and may wait
-//! for approval, at whatever level the binding is ([`crate::policies::change`]).
+//! A binding change that affects an environment, at any of these levels, goes through that environment's
+//! `environment.policy_update` gate and can require approval ([`crate::policies::change`]).
 
 use crate::policies::change::change;
 use crate::policies::{ChangeReason, binding_view};
@@ -17,18 +17,18 @@ use governance::wire::policies::{BindBody, BindingView, Gated, PlaceBody};
 use governance::{Facts, Mode, Permission, Place, Policy, Refusal, Timestamp};
 use uuid::Uuid;
 
-/// What to look for; absent parts do not restrict.
+/// Criteria for listing bindings. Absent fields match everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
     pub policy: Option<TemplateId>,
-    /// The resource that they are bound to.
+    /// The id of the resource that the policy is bound to.
     pub resource: Option<Uuid>,
 }
 
-/// The bindings that fit, the oldest first. Every member may see them.
+/// Lists the matching bindings, oldest first. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<Vec<BindingView>, Error> {
-    // Who may change bindings is shown them.
+    // A token that can change bindings can also read them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
@@ -43,23 +43,18 @@ pub async fn list(system: &System, caller: &Caller, filter: &Filter) -> Result<V
         .collect())
 }
 
-/// One binding.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns the details of one binding.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: BindingId) -> Result<BindingView, Error> {
     let all = list(system, caller, &Filter::default()).await?;
     all.into_iter().find(|binding| binding.id == id).ok_or(Error::NotFound(t!(errors.binding)))
 }
 
-/// Attaches a policy to one resource at the level of its scope. Needs `policies.manage`. Gives the
-/// id of the binding, which exists once the change took effect.
+/// Binds a policy to one resource at the level of the policy's scope. Needs `policies.manage`. Returns the binding's
+/// id. The binding exists once the change takes effect.
 ///
-/// # Errors
-/// [`Error::Invalid`] where the body names no policy or not exactly one resource, or the level is
-/// not the policy's scope; [`Error::Conflict`] where it is bound there already, or the key was used
-/// for something else; [`Error::Unconfirmed`] where it would lock somebody out; violations.
+/// Fails with [`Error::Conflict`] if the policy is already bound there or the idempotency key was used for something
+/// else, and with [`Error::Unconfirmed`] if the binding would lock someone out.
 #[tracing::instrument(skip_all)]
 pub async fn bind(
     system: &System,
@@ -88,7 +83,8 @@ pub async fn bind(
     .await
 }
 
-/// What an earlier call with the same key led to: a binding, or the request that waits for it.
+/// Returns the result of an earlier call with the same idempotency key: a binding, or the request that awaits approval
+/// for it.
 async fn bound_earlier(
     tx: &Tx,
     caller: &Caller,
@@ -101,7 +97,7 @@ async fn bound_earlier(
     }
     let request = match requests::read(tx, caller.organization, RequestId(id), now).await {
         Ok(request) => request,
-        // It was bound at once, and unbound since.
+        // The binding was created without a request, and has since been removed.
         Err(Error::Refused(Refusal::RequestNotFound)) => return Err(Error::NotFound(t!(errors.binding))),
         Err(other) => return Err(other),
     };
@@ -115,11 +111,10 @@ async fn bound_earlier(
     }
 }
 
-/// Switches a binding between enforce and observe. Needs `policies.manage`.
+/// Switches a binding between enforce and observe mode. Needs `policies.manage`.
 ///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Conflict`] where it is in that mode already, [`Error::Unconfirmed`] where it would lock
-/// somebody out, violations.
+/// Fails with [`Error::Conflict`] if the binding is already in that mode, and with [`Error::Unconfirmed`] if the change
+/// would lock someone out.
 #[tracing::instrument(skip_all)]
 pub async fn set_mode(
     system: &System,
@@ -131,10 +126,7 @@ pub async fn set_mode(
     existing(system, caller, why.into(), Change::SetMode { binding: id, mode }, id).await
 }
 
-/// Detaches a policy. Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::NotFound`], violations.
+/// Removes a binding. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn unbind(system: &System, caller: &Caller, id: BindingId, reason: &str) -> Result<Gated, Error> {
     existing(system, caller, reason.into(), Change::Unbind { binding: id }, id).await

@@ -1,4 +1,5 @@
-//! Ending a session expires the requests that it approved and no one claimed. Running ones can finish.
+//! Ends break-glass sessions. Unclaimed requests that a session approved expire with it, and running requests can
+//! finish.
 
 use crate::store::{Tx, break_glass, facts, requests};
 use crate::{Error, System};
@@ -26,8 +27,8 @@ pub(super) async fn end_session(
     Ok(())
 }
 
-/// Ends the sessions whose holders lost the right to them. Call it after a change of people is written. The organization must
-/// be locked.
+/// Ends the sessions whose holders are no longer allowed to hold them. Call this after writing a change to members or
+/// roles. The organization must be locked.
 pub(crate) async fn end_lost_sessions(
     tx: &Tx,
     system: &System,

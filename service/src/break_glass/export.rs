@@ -1,4 +1,4 @@
-//! Sessions as a table for spreadsheets, written like that of the audit log.
+//! Exports break-glass sessions as CSV, with the same escaping as the audit export.
 
 use super::Filter;
 use super::list::found;
@@ -12,7 +12,6 @@ use governance::wire::break_glass::{SessionState, SessionView};
 use governance::wire::directory::TokenScope;
 use governance::{Roster, Timestamp};
 
-/// What the columns are called, in their order.
 const COLUMNS: [&str; 20] = [
     "startedAt",
     "endedAt",
@@ -36,10 +35,10 @@ const COLUMNS: [&str; 20] = [
     "url",
 ];
 
-/// An export that is being read.
+/// A session export in progress.
 #[derive(Debug)]
 pub struct Export {
-    /// A name for the file: "countersign-break-glass-acme-2026-01-07.csv".
+    /// A suggested file name, such as "countersign-break-glass-acme-2026-01-07.csv".
     pub file_name: String,
     system: System,
     caller: Caller,
@@ -47,16 +46,16 @@ pub struct Export {
     next: Next,
 }
 
-/// What an export has to give next.
+/// The part of the file that an export produces next.
 #[derive(Debug)]
 enum Next {
     Head,
-    /// The page behind this cursor.
+    /// The page of sessions after this cursor.
     Page(Option<String>),
     Nothing,
 }
 
-/// Begins an export of the sessions that fit, in the order of the list. Every member may see them.
+/// Starts an export of the matching sessions, in list order. Every member can export them.
 #[tracing::instrument(skip_all)]
 pub async fn begin(system: &System, caller: &Caller, filter: Filter) -> Result<Export, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -74,10 +73,8 @@ pub async fn begin(system: &System, caller: &Caller, filter: Filter) -> Result<E
 }
 
 impl Export {
-    /// The next bytes of the file; `None` at its end. They may be empty before that.
-    ///
-    /// # Errors
-    /// As [`super::list`]; the file is incomplete then.
+    /// Returns the next chunk of the file, which can be empty, or `None` at the end. After an error, the file is
+    /// incomplete.
     pub async fn next(&mut self) -> Result<Option<Vec<u8>>, Error> {
         let after = match &self.next {
             Next::Head => {

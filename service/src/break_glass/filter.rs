@@ -1,4 +1,4 @@
-//! What a list of sessions is narrowed by, as addresses and interfaces write it.
+//! The filter for break-glass sessions, as written in URLs and API calls, and its resolution to search criteria.
 
 use crate::Caller;
 use crate::audit::filter::{found, place, searched};
@@ -10,16 +10,17 @@ use governance::{Facts, Place, Timestamp, names};
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
-/// Which sessions a list shows.
+/// Selects sessions by their state and review status.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SessionFilter {
     Active,
+    /// Ended or revoked.
     Over,
-    /// Over and not reviewed, the oldest first.
+    /// Ended and awaiting review. Listed oldest first.
     Owing,
-    /// Not reviewed although the review was due, the oldest first.
+    /// Not reviewed by the due date. Listed oldest first.
     Overdue,
-    /// Over and reviewed.
+    /// Ended and reviewed.
     Reviewed,
     /// Reviewed, and found to be justified.
     Justified,
@@ -30,11 +31,11 @@ pub enum SessionFilter {
 }
 
 impl SessionFilter {
-    /// All but [`Self::All`], for which there is no word.
+    /// All variants except [`Self::All`], which has no key.
     pub const NAMED: [Self; 7] =
         [Self::Active, Self::Over, Self::Owing, Self::Overdue, Self::Reviewed, Self::Justified, Self::Unjustified];
 
-    /// The word for it, as it stands in an address; empty for all.
+    /// Returns the identifier used in URLs, or an empty string for [`Self::All`].
     pub const fn word(self) -> &'static str {
         match self {
             Self::Active => "active",
@@ -70,28 +71,28 @@ impl FromStr for SessionFilter {
     }
 }
 
-/// What to look for; absent parts do not restrict. What names something that does not exist finds nothing.
+/// Criteria for searching sessions. Absent fields match everything, and an unknown name matches nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
     pub sessions: SessionFilter,
     /// A member by id, email address or name, or `me`.
     pub holder: Option<String>,
-    /// By slug or id: sessions that covered anything there.
+    /// A project by slug or id. Matches sessions that covered anything in it.
     pub project: Option<String>,
-    /// By `project/name`, by name within the project that is given, or by id.
+    /// An environment by `project/name`, by name within `project`, or by id.
     pub environment: Option<String>,
-    /// By slug or id, with the environments that it hosts now.
+    /// A cluster by slug or id, including the environments that it currently hosts.
     pub cluster: Option<String>,
-    /// Started not before.
+    /// Earliest start time, inclusive.
     pub from: Option<Timestamp>,
-    /// Started before.
+    /// Latest start time, exclusive.
     pub until: Option<Timestamp>,
-    /// A part of the reason, of the holder's name, of the places, or of what was skipped.
+    /// Text to find in the reason, the holder's name, the scope, or the skipped policies and freezes.
     pub text: Option<String>,
 }
 
 impl Filter {
-    /// What it looks for by the names of now; `None` where it names something that does not exist.
+    /// Resolves the filter using current names. Returns `None` if it names something that doesn't exist.
     pub(super) fn search(&self, caller: &Caller, facts: &Facts, now: Timestamp) -> Option<Search> {
         let member = |text: &str| match text {
             "me" => Some(caller.member),
@@ -104,7 +105,7 @@ impl Filter {
             until: self.until,
         };
         let at = place([&self.project, &self.environment, &self.cluster], &facts.directory)?;
-        // An environment stands for its project.
+        // An environment already implies its project.
         let project = at.project.filter(|_| at.environment.is_none()).map(Place::Project);
         let places = [project, at.environment.map(Place::Environment), at.cluster.map(Place::Cluster)];
         Some(Search {
@@ -115,24 +116,24 @@ impl Filter {
     }
 }
 
-/// A filter that names what there is.
+/// A session filter whose names are resolved to ids.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Search {
-    /// What the database looks for.
+    /// The criteria that the database can evaluate.
     pub criteria: Criteria,
-    /// Of each of these, a session names one.
+    /// A session's scope must contain at least one place from each of these sets.
     scopes: Vec<BTreeSet<Place>>,
-    /// What a text of the session holds, in the form in which names are compared.
+    /// The search text, normalized the same way as names.
     pub text: Option<String>,
 }
 
 impl Search {
-    /// Whether each session has to be looked at: the database knows neither its places nor what it skipped.
+    /// Returns whether sessions must be checked one by one, because the database can't filter by scope or text.
     pub fn looks(&self) -> bool {
         !self.scopes.is_empty() || self.text.is_some()
     }
 
-    /// Whether a session that the database found fits, too.
+    /// Returns whether a session from the database also matches the scope and text criteria.
     pub fn fits(&self, session: &Session, skipped: Option<&SkippedView>, facts: &Facts) -> bool {
         let scope = &session.grant.scope;
         let covers = self.scopes.iter().all(|places| !places.is_disjoint(scope));
@@ -140,7 +141,7 @@ impl Search {
     }
 }
 
-/// The places of which a session names one if it covers anything at this one.
+/// Returns the places that overlap `place`. A session covers something in `place` if its scope contains one of them.
 fn covering(place: Place, directory: &Directory) -> BTreeSet<Place> {
     let within = directory.environments().map(Target::of).filter(|target| place.holds(target, directory));
     let targets = std::iter::once(place.target(directory)).chain(within);

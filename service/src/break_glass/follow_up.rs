@@ -1,4 +1,4 @@
-//! Reporting something that a review asked for as done.
+//! Marks a follow-up from a break-glass review as done.
 
 use super::{in_person, view};
 use crate::store::{break_glass, facts};
@@ -6,11 +6,9 @@ use crate::{Caller, Error, System};
 use governance::ids::FollowUpId;
 use governance::wire::break_glass::SessionView;
 
-/// Reports a follow-up as done: its owner, or who has `break_glass.review`. Gives the session whose review
-/// asked for it.
+/// Marks a follow-up as done, and returns its session. The caller must own the follow-up or have `break_glass.review`.
 ///
-/// # Errors
-/// [`Error::NotFound`], [`governance::Refusal::FollowUpDone`], a missing permission.
+/// Fails with [`governance::Refusal::FollowUpDone`] if it's already done.
 #[tracing::instrument(skip_all)]
 pub async fn finish_follow_up(system: &System, caller: &Caller, id: FollowUpId) -> Result<SessionView, Error> {
     in_person(caller)?;

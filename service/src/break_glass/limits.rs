@@ -1,4 +1,4 @@
-//! The organization's limits.
+//! Reads and updates an organization's break-glass limits.
 
 use crate::store::{break_glass, events, facts, organizations};
 use crate::{Caller, Error, System};
@@ -7,7 +7,7 @@ use governance::event::Happening;
 use governance::wire::break_glass::LimitsBody;
 use governance::wire::directory::TokenScope;
 
-/// The limits. Every member may see them.
+/// Returns the limits. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -16,11 +16,8 @@ pub async fn limits(system: &System, caller: &Caller) -> Result<LimitsBody, Erro
     Ok(LimitsBody::of(&facts::settings(&tx, caller.organization).await?.break_glass))
 }
 
-/// Sets the limits. Sessions that are active keep their end, and those that are over the instant by which their
-/// review is due. Needs `organization.manage`.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`LimitsBody`], a missing permission.
+/// Updates the limits. Active sessions keep their end time, and ended sessions keep their review deadline. Needs
+/// `organization.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> Result<LimitsBody, Error> {
     let tx = system.store.write_as(caller).await?;
@@ -46,7 +43,7 @@ pub async fn set_limits(system: &System, caller: &Caller, body: &LimitsBody) -> 
     Ok(after)
 }
 
-/// What changes, in words for the audit log.
+/// Describes the changed limits, for the audit log.
 fn changes(before: &LimitsBody, after: &LimitsBody) -> Vec<String> {
     let mut changes = Vec::new();
     if before.shortest_minutes != after.shortest_minutes {

@@ -1,4 +1,4 @@
-//! Lists of sessions.
+//! Lists, searches and counts break-glass sessions.
 
 use super::filter::Search;
 use super::{Filter, SessionFilter, views};
@@ -12,14 +12,12 @@ use governance::wire::Page;
 use governance::wire::break_glass::SessionView;
 use governance::wire::directory::TokenScope;
 
-/// How many sessions a page looks at where the database does not know whether they fit, and how many of them at once.
+/// Limit on the sessions scanned for one page, if the database can't evaluate the whole filter.
 const LOOKED_AT: u64 = 2_000;
 const AT_ONCE: u64 = 200;
 
-/// Sessions of one kind, the newest first; those that owe a review the oldest first. Every member may see them.
-///
-/// # Errors
-/// [`Error::Invalid`] for a cursor that is none.
+/// Lists the sessions with a given status, newest first, or oldest first for those awaiting review. Every member can
+/// see them.
 #[tracing::instrument(skip_all)]
 pub async fn list(
     system: &System,
@@ -30,13 +28,10 @@ pub async fn list(
     find(system, caller, &Filter { sessions, ..Filter::default() }, seek).await
 }
 
-/// Sessions that fit, in the same order. Every member may see them.
+/// Lists the sessions that match `filter`, in the same order as [`list`]. Every member can see them.
 ///
-/// A page costs the same however many sessions there were. With a place or a text in the filter it looks at a limited
-/// number of sessions that fit otherwise, so it can hold fewer than asked for, or none, and still have a next one.
-///
-/// # Errors
-/// As [`list`].
+/// The cost of a page doesn't depend on the number of sessions. A resource or text filter scans a limited number of
+/// sessions, so a page can be short or empty and still have a next page.
 #[tracing::instrument(skip_all)]
 pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<SessionView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -46,7 +41,7 @@ pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
     found(&tx, system, caller, &facts, filter, seek).await
 }
 
-/// The page of a filter.
+/// Loads a page of matching sessions in an existing transaction.
 pub(super) async fn found(
     tx: &Tx,
     system: &System,
@@ -61,7 +56,7 @@ pub(super) async fn found(
     }
 }
 
-/// How many sessions of one kind there are. Every member may see them.
+/// Counts the sessions with a given status. Every member can see the count.
 #[tracing::instrument(skip_all)]
 pub async fn count(system: &System, caller: &Caller, sessions: SessionFilter) -> Result<u64, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -90,7 +85,7 @@ async fn page(
     Ok(Page { items: views(tx, system, caller, &kept, facts).await?, next })
 }
 
-/// Looks at sessions one by one, until a page is full or enough were looked at.
+/// Checks sessions one by one, until the page is full or the scan limit is reached.
 async fn look(
     tx: &Tx,
     caller: &Caller,
@@ -128,7 +123,7 @@ fn cursor(kept: &StoredSession) -> String {
     Cursor(position(kept)).to_string()
 }
 
-/// `<microseconds>_<id>`.
+/// A pagination cursor, formatted as `<start time in microseconds>_<session id>`.
 struct Cursor(Position);
 
 impl std::fmt::Display for Cursor {

@@ -1,5 +1,5 @@
-//! Break-glass: the verbs of docs/rules.md, section 9. Every member sees the sessions of the organization; they
-//! are started, ended and reviewed by people, never by API tokens.
+//! Break-glass operations (docs/rules.md, section 9). Every member can see the organization's sessions. Only people can
+//! start, end and review them, never API tokens.
 
 pub(crate) mod ending;
 pub mod export;
@@ -35,12 +35,11 @@ use governance::ids::TokenId;
 use governance::wire::Ref;
 use governance::wire::break_glass::{SessionParts, SessionView};
 
-/// Refuses tokens.
 fn in_person(caller: &Caller) -> Result<(), Error> {
     caller.in_person(t!(errors.use_break_glass))
 }
 
-/// Sessions as the caller sees them.
+/// Builds the caller's views of these sessions.
 async fn views(
     tx: &Tx,
     system: &System,
@@ -67,7 +66,7 @@ async fn views(
     Ok(kept.iter().map(view).collect())
 }
 
-/// One session as the caller sees it, with what it bypassed.
+/// Builds the caller's view of one session, including the requests that it bypassed.
 async fn view(
     tx: &Tx,
     system: &System,
@@ -77,6 +76,6 @@ async fn view(
 ) -> Result<SessionView, Error> {
     let bypassed = requests::of_session(tx, caller.organization, kept.session.id, system.now()).await?;
     let mut all = views(tx, system, caller, &[kept], facts).await?;
-    let view = all.pop().ok_or_else(|| Error::internal("a session makes a view"))?;
+    let view = all.pop().ok_or_else(|| Error::internal("failed to build a session view"))?;
     Ok(view.with_bypasses(&bypassed))
 }

@@ -1,4 +1,4 @@
-//! What a member should know before starting a session.
+//! Checks whether a member can start a break-glass session, and gathers the data for the start form.
 
 use super::start::check_limits;
 use crate::store::{facts, tokens};
@@ -9,24 +9,21 @@ use governance::wire::Ref;
 use governance::wire::break_glass::LimitsBody;
 use governance::{Action, Permission, Refusal, Target};
 
-/// Whether and how the caller can start a session now.
+/// The conditions under which the caller can start a session now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Readiness {
     pub limits: LimitsBody,
-    /// The caller's tokens that a session can name.
+    /// The caller's API tokens that can be included in a session.
     pub tokens: Vec<Ref>,
-    /// What stands in the way.
+    /// The reason that the caller can't start a session, if any.
     pub obstacle: Option<Refusal>,
-    /// The policies that gate starting a session, by name.
+    /// Names of the policies that require approval to start a session.
     pub policies: Vec<String>,
     /// Whether another member could review the session now.
     pub reviewable: bool,
 }
 
-/// Whether the caller, who needs `break_glass.initiate`, can start a session now.
-///
-/// # Errors
-/// A missing permission.
+/// Checks whether the caller can start a session now. Needs `break_glass.initiate`.
 #[tracing::instrument(skip_all)]
 pub async fn readiness(system: &System, caller: &Caller) -> Result<Readiness, Error> {
     super::in_person(caller)?;

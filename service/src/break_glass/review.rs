@@ -1,4 +1,4 @@
-//! Reviewing an ended session.
+//! Reviews break-glass sessions that have ended.
 
 use super::{in_person, view};
 use crate::store::{break_glass, facts};
@@ -9,15 +9,12 @@ use governance::wire::break_glass::{ReviewBody, SessionView};
 use governance::wire::requests::check_text;
 use governance::{Facts, FieldErrors};
 
-/// The most follow-ups of one review.
 const MOST: usize = 20;
 
-/// Reviews a session that is over: somebody else than its holder, with `break_glass.review`.
+/// Submits the review of an ended session. The caller needs `break_glass.review`, and can't be the session's holder.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`ReviewBody`];
-/// [`governance::Refusal::OwnSession`], [`governance::Refusal::SessionRuns`],
-/// [`governance::Refusal::AlreadyReviewed`], a missing permission.
+/// Fails with [`governance::Refusal::OwnSession`], [`governance::Refusal::SessionRuns`] or
+/// [`governance::Refusal::AlreadyReviewed`] if the caller can't review the session.
 #[tracing::instrument(skip_all)]
 pub async fn review(
     system: &System,
@@ -43,10 +40,7 @@ pub async fn review(
     Ok(seen)
 }
 
-/// Everything that is wrong with a review, for whoever still writes it.
-///
-/// # Errors
-/// As [`review`].
+/// Validates a draft review without saving it. Fails with the same errors as [`review`].
 #[tracing::instrument(skip_all)]
 pub async fn check_review(
     system: &System,

@@ -1,4 +1,4 @@
-//! Ending a session before its time.
+//! Ends a break-glass session early.
 
 use super::ending::end_session;
 use super::{in_person, view};
@@ -8,11 +8,10 @@ use governance::ids::BreakGlassSessionId;
 use governance::wire::break_glass::{RevokeBody, SessionView};
 use governance::wire::requests::check_text;
 
-/// Ends a session of the caller, or any with `break_glass.revoke`. What it bypassed and nobody claimed yet
-/// is approved no longer; what runs may finish.
+/// Ends the caller's own session, or anyone's with `break_glass.revoke`. Unclaimed requests that the session approved
+/// expire, and running requests can finish.
 ///
-/// # Errors
-/// [`Error::NotFound`], [`governance::Refusal::SessionOver`], a missing permission.
+/// Fails with [`governance::Refusal::SessionOver`] if the session has already ended.
 #[tracing::instrument(skip_all)]
 pub async fn revoke(
     system: &System,

@@ -1,4 +1,4 @@
-//! The sessions that are running: what every page tells its reader of.
+//! Lists the active break-glass sessions, for the banner on every page.
 
 use crate::store::facts;
 use crate::{Caller, Error, System};
@@ -7,26 +7,27 @@ use governance::Timestamp;
 use governance::break_glass::may_hold;
 use governance::ids::BreakGlassSessionId;
 
-/// The sessions of which a reader is told on every page.
+/// The active sessions that the caller sees on every page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Running {
-    /// The reader's own.
+    /// The caller's own session.
     pub mine: Option<Mine>,
-    /// Those of others, what ends first at first; empty for who need not know.
+    /// Other members' sessions, sorted by end time. Empty unless the caller has `security.alerts` or
+    /// `break_glass.revoke`.
     pub others: Vec<Other>,
 }
 
-/// What the holder is told of a session.
+/// An active session, as its holder sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mine {
     pub id: BreakGlassSessionId,
     pub ends_at: Timestamp,
-    /// The instant by which it is judged.
+    /// The server time to compare `ends_at` with.
     pub now: Timestamp,
     pub reason: String,
 }
 
-/// What others are told of it.
+/// An active session, as other members see it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Other {
     pub id: BreakGlassSessionId,
@@ -35,8 +36,8 @@ pub struct Other {
     pub ends_at: Timestamp,
 }
 
-/// The sessions that are active now: the caller's own, and those of others for who is alerted of them
-/// (`security.alerts`) or can end them (`break_glass.revoke`).
+/// Returns the caller's active session. Also returns other members' sessions if the caller has `security.alerts` or
+/// `break_glass.revoke`.
 #[tracing::instrument(skip_all)]
 pub async fn running(system: &System, caller: &Caller) -> Result<Running, Error> {
     let tx = system.store.read().await?;

@@ -1,4 +1,4 @@
-//! Looking at one session, and at the requests that belong to sessions.
+//! Loads a break-glass session's details and related requests.
 
 use super::view;
 use crate::store::cache::open_requests::look;
@@ -12,11 +12,10 @@ use governance::wire::directory::TokenScope;
 use governance::wire::events::EventView;
 use governance::wire::requests::RequestView;
 
-/// How many requests for sessions are shown: they wait for approval, so there are few.
+/// Limit on the listed requests to start a session. Only pending requests are listed, so there are usually few.
 const WAITING: usize = 50;
 
-/// The requests for sessions that wait for approval, the oldest first; of the caller alone, if wanted. Every member
-/// may see them.
+/// Lists the pending requests to start a session, oldest first. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn waiting(system: &System, caller: &Caller, own: bool) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -33,11 +32,10 @@ pub async fn waiting(system: &System, caller: &Caller, own: bool) -> Result<Vec<
     still(system, caller, &ids, StateName::Pending).await
 }
 
-/// The requests whose approvals would lapse if a session ended now: those that it bypassed and that nobody has
-/// claimed. For who may end it.
+/// Lists the requests that would expire if the session ended now: those that it approved and no one has claimed. The
+/// caller must be allowed to end the session.
 ///
-/// # Errors
-/// [`Error::NotFound`], [`governance::Refusal::SessionOver`], a missing permission.
+/// Fails with [`governance::Refusal::SessionOver`] if the session has already ended.
 #[tracing::instrument(skip_all)]
 pub async fn lapsing(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -52,7 +50,8 @@ pub async fn lapsing(system: &System, caller: &Caller, id: BreakGlassSessionId) 
     still(system, caller, &ids, StateName::Approved).await
 }
 
-/// Those of these requests that are in a state: one may have expired without anybody having written that down.
+/// Loads the requests and keeps those that are still in `state`. A request might have expired without that being
+/// recorded yet.
 async fn still(
     system: &System,
     caller: &Caller,
@@ -67,10 +66,7 @@ async fn still(
     Ok(found)
 }
 
-/// A session. Every member may see it.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns one session. Every member can see it.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<SessionView, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -81,42 +77,39 @@ pub async fn show(system: &System, caller: &Caller, id: BreakGlassSessionId) -> 
     view(&tx, system, caller, kept, &facts).await
 }
 
-/// The whole story of a session.
+/// A session with its full history.
 #[derive(Clone, Debug)]
 pub struct Story {
     /// The session as the caller sees it.
     pub session: SessionView,
-    /// The requests that it bypassed, the oldest first.
+    /// The requests that the session bypassed, oldest first.
     pub bypassed: Vec<RequestId>,
-    /// Everything that belongs to it, in the order in which it happened.
+    /// The session's events, in chronological order.
     pub timeline: Vec<EventView>,
-    /// Who was alerted of it, and what they have read of that.
+    /// The members who were alerted about the session, with their read counts.
     pub told: Vec<AlertedMember>,
-    /// Every active member, by name: those who can own a follow-up. Empty where the caller cannot review.
+    /// The possible follow-up owners: all active members, sorted by name. Empty if the caller can't review the session.
     pub owners: Vec<FollowUpOwner>,
 }
 
-/// Someone who can own a follow-up.
+/// A member who can own a follow-up.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FollowUpOwner {
     pub name: String,
     pub email: String,
 }
 
-/// Somebody who was alerted of a session.
+/// A member who was alerted about a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AlertedMember {
-    /// Whoever was alerted.
     pub member: Ref,
-    /// How many of its events they were alerted of, and how many of these alerts they have read.
+    /// Number of alerts that the member received about the session.
     pub alerts: u64,
+    /// Number of those alerts that the member has read.
     pub read: u64,
 }
 
-/// A session with everything that happened in it. Every member may see it, as they may see requests.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns a session with its bypassed requests, events and alerts. Every member can see these, like requests.
 #[tracing::instrument(skip_all)]
 pub async fn story(system: &System, caller: &Caller, id: BreakGlassSessionId) -> Result<Story, Error> {
     caller.scope(TokenScope::RequestsRead)?;

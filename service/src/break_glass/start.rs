@@ -1,4 +1,4 @@
-//! Starting a session: a protected action like any other, which may wait for approval.
+//! Starts a break-glass session. Like any other protected action, this can require approval.
 
 use super::{in_person, view};
 use crate::requests::execute::RequestAndFacts;
@@ -17,13 +17,12 @@ use governance::wire::requests::check_text;
 use governance::{Action, Facts, FieldErrors, Payload, Permission, Refusal, StateName, Target};
 use std::collections::BTreeSet;
 
-/// Starts a session of the caller, who needs `break_glass.initiate` and nothing else; or opens the request for it, where a
-/// policy protects that.
+/// Starts a session for the caller, or opens a request for it if a policy requires approval. Needs only
+/// `break_glass.initiate`.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`StartBody`]; a missing permission;
-/// [`governance::Refusal::SessionActive`], [`governance::Refusal::SessionPause`],
-/// [`governance::Refusal::ReviewsOwed`], [`governance::Refusal::StepUpRequired`]; violations.
+/// Fails with [`governance::Refusal::SessionActive`], [`governance::Refusal::SessionPause`],
+/// [`governance::Refusal::ReviewsOwed`] or [`governance::Refusal::StepUpRequired`] if the organization's limits don't
+/// allow the session.
 #[tracing::instrument(skip_all)]
 pub async fn start(
     system: &System,
@@ -63,7 +62,7 @@ pub async fn start(
     .await
 }
 
-/// What came of the request for a session.
+/// Returns the outcome of a request to start a session: an active session, or a pending approval.
 async fn started(
     tx: &Tx,
     system: &System,
@@ -119,7 +118,7 @@ async fn check(
     let new_session = NewSession { grant, length };
     let mentioned = |field: &str| errors.0.iter().any(|error| error.field.starts_with(field));
     if let Err(wrong) = new_session.check(&facts.settings.break_glass) {
-        // What is not understood at all is not called empty besides.
+        // Don't also report a field as empty if it already has a parse error.
         let more: Vec<_> = wrong.0.into_iter().filter(|error| !mentioned(&error.field)).collect();
         errors.0.extend(more);
     }
@@ -136,8 +135,8 @@ pub(super) async fn check_limits(tx: &Tx, system: &System, caller: &Caller, fact
     Ok(limits.check(caller.member, &facts.sessions, &past, now)?)
 }
 
-/// Carries out an approved request for a session: its clock starts. Everything is checked again, since it
-/// may have waited: what stands in the way comes as a sentence.
+/// Starts the session of an approved request. Everything is checked again, because the request might have waited. The
+/// inner result is a message that describes the success or the refusal.
 pub(crate) async fn begin(
     tx: &Tx,
     system: &System,
@@ -156,7 +155,7 @@ pub(crate) async fn begin(
     let at = facts.sessions.instant(now);
     let holder = request.requester;
     let name = facts.roster.member_name(holder);
-    // These words stand on the request for everybody to read, so they name the holder.
+    // Everyone can read this message on the request, so it refers to the holder by name.
     let not_now = |refusal: Refusal| Ok(Err(t!(break_glass.result_not_now, reason = refusal.about(name))));
     if !facts.roster.may(holder, Permission::BreakGlassInitiate) {
         return not_now(Refusal::MayNot(Permission::BreakGlassInitiate));
@@ -175,7 +174,8 @@ pub(crate) async fn begin(
         break_glass::end_if_due(tx, organization, over, facts, at).await?;
     }
     if facts.sessions.active(now).next().is_none() {
-        // Nothing can come back now, and an event of a clock that was ahead must not stop the time of this one.
+        // Reset the session clock, so that an event from a clock that ran ahead can't freeze this session's time. No
+        // session is active, so this can't revive an ended one.
         events::count_from(tx, organization, now).await?;
     }
     let minutes = new_session.length.num_minutes();

@@ -1,5 +1,5 @@
-//! What time does to sessions: a part of [`crate::requests::upkeep`]. Nothing waits for it: the gate
-//! compares times itself. It writes ends down, reminds of reviews, and tells of follow-ups that are overdue.
+//! Periodic break-glass maintenance, run as part of [`crate::requests::upkeep`]. Records expired sessions, sends review
+//! reminders and reports overdue follow-ups. The gate doesn't depend on it, because the gate compares times itself.
 
 use crate::store::{break_glass, facts};
 use crate::{Error, System};
@@ -8,14 +8,13 @@ use governance::break_glass::{Owed, Standing};
 use governance::event::Happening;
 use governance::ids::{BreakGlassSessionId, FollowUpId, OrganizationId};
 
-/// How many ends are written down in one round, how many reviews of each organization are told of, and how
-/// many follow-ups.
+/// Limit per round on expired sessions, on review reminders per organization, and on overdue follow-ups.
 const BATCH: u64 = 100;
 
-/// How far the day is ahead where it begins first.
+/// The UTC offset of the time zone in which each day begins first.
 pub(crate) const FIRST_ZONE: TimeDelta = TimeDelta::hours(14);
 
-/// One round. What goes wrong with one session is logged and leaves the others alone.
+/// Runs one maintenance round. A failure for one session is logged and doesn't affect the others.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     let tx = system.store.read().await?;
@@ -26,7 +25,7 @@ pub async fn run(system: &System) -> Result<(), Error> {
         let ids = break_glass::untold(&tx, organization, now, BATCH).await?;
         owing.extend(ids.into_iter().map(|id| (organization, id)));
     }
-    // The day before the one that has begun somewhere; each organization's own zone is asked below.
+    // Take yesterday in the earliest time zone. Each organization's own zone is checked below.
     let over = (now + FIRST_ZONE).date_naive().pred_opt().unwrap_or_default();
     let late = break_glass::open_until(&tx, over, BATCH).await?;
     drop(tx);
@@ -67,7 +66,7 @@ async fn remind(system: &System, organization: OrganizationId, id: BreakGlassSes
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, organization).await?;
     let again = break_glass::read(&tx, organization, id).await?;
-    // Another process may have been faster, or the reviewer.
+    // Another process or the reviewer might have changed the session in the meantime.
     if again != kept {
         return Ok(());
     }
@@ -93,6 +92,6 @@ async fn overdue(system: &System, organization: OrganizationId, id: FollowUpId) 
 fn log_failure(what: &str, id: &(dyn std::fmt::Display + Sync), result: Result<(), Error>) {
     if let Err(error) = result {
         let error = &error as &dyn std::error::Error;
-        tracing::error!(%id, error, "the upkeep of a {what} failed");
+        tracing::error!(%id, error, "failed to run maintenance for a {what}");
     }
 }

@@ -1,4 +1,4 @@
-//! Adding passkeys and authenticator apps.
+//! Adds passkeys and authenticator apps.
 
 use super::passkey::{self, Created, Site, refused};
 use super::{Proof, Who, check, codes, tell};
@@ -10,25 +10,21 @@ use governance::ids::LoginId;
 use governance::{Confirmation, Factor, FieldErrors};
 use serde_json::Value;
 
-/// More than these are a mistake.
 const MOST: usize = 20;
 
-/// A new second factor.
+/// The result of adding a second factor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Added {
-    /// It was used to add it. That confirms nothing unless `can_confirm`.
+    /// The use of the factor during registration. Valid as a confirmation only if `can_confirm` is true.
     pub confirmation: Confirmation,
-    /// False for a passkey that didn't check who used it.
+    /// False for a passkey that didn't verify its user.
     pub can_confirm: bool,
-    /// With the first one: the recovery codes, which are shown once.
+    /// New recovery codes, to be shown once. Empty unless this is the login's first factor.
     pub recovery_codes: Vec<String>,
 }
 
-/// What `navigator.credentials.create` takes to make a passkey of a login; `None` where browsers have none: at a public
-/// address without TLS, or with an IP address.
-///
-/// # Errors
-/// [`Error::Unauthenticated`] where the login is gone.
+/// Returns the options for `navigator.credentials.create`, or `None` if browsers don't support passkeys at the base
+/// URL.
 #[tracing::instrument(skip_all)]
 pub async fn creation_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
     let Some(site) = Site::of(system) else { return Ok(None) };
@@ -38,11 +34,9 @@ pub async fn creation_options(system: &System, login: LoginId, challenge: &str) 
     Ok(Some(site.creation(challenge, &owner, &known)))
 }
 
-/// Adds the passkey that a browser made for this challenge.
+/// Adds the passkey that a browser created for `challenge`. Requires a recent [`Proof`].
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields `name` and `passkey`; what [`Proof`] is for; [`Error::Conflict`] for one that is
-/// there already.
+/// Fails with [`Error::Conflict`] if the passkey is already registered.
 #[tracing::instrument(skip_all)]
 pub async fn add_passkey(
     system: &System,
@@ -69,19 +63,16 @@ pub async fn add_passkey(
     add(system, proof, new).await
 }
 
-/// An authenticator app that is about to be added.
+/// The details for setting up an authenticator app.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct App {
-    /// What people can type into it.
+    /// The secret, for manual entry.
     pub secret: String,
-    /// What it reads from a QR code.
+    /// The `otpauth://` URI, for the QR code.
     pub address: String,
 }
 
-/// An app with this secret, or a new one, for a login.
-///
-/// # Errors
-/// [`Error::Unauthenticated`] where the login is gone.
+/// Returns the setup details for an authenticator app. Generates a secret if `secret` is `None`.
 #[tracing::instrument(skip_all)]
 pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) -> Result<App, Error> {
     let owner = logins::find(&system.store.read().await?, login).await?.ok_or(Error::Unauthenticated)?;
@@ -89,11 +80,9 @@ pub async fn new_app(system: &System, login: LoginId, secret: Option<String>) ->
     Ok(App { address: codes::address(&secret, &owner.email, system.base_url()), secret })
 }
 
-/// Adds the app with this secret, once it shows the right code.
+/// Adds the authenticator app with `secret`, if `code` is correct. Requires a recent [`Proof`].
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields `name` and `code`; what [`Proof`] is for; [`Error::Conflict`] for one that is there
-/// already.
+/// Fails with [`Error::Conflict`] if the app is already registered.
 #[tracing::instrument(skip_all)]
 pub async fn add_app(
     system: &System,
@@ -127,7 +116,7 @@ async fn add(system: &System, proof: Option<Proof>, new: Stored) -> Result<Added
     if known.len() >= MOST {
         return Err(Error::Conflict(t!(second_factor.too_many, most = MOST)));
     }
-    // The codes of an app that is there twice would work twice.
+    // If an app were registered twice, each of its codes would work twice.
     if known.iter().any(|own| own.key == new.key) {
         return Err(Error::Conflict(t!(second_factor.already_added).to_owned()));
     }
@@ -143,7 +132,7 @@ async fn add(system: &System, proof: Option<Proof>, new: Stored) -> Result<Added
     Ok(Added { confirmation, can_confirm: new.verifies_user != Some(false), recovery_codes })
 }
 
-/// The name of a factor, which need not be given.
+/// Validates a factor's name, using `fallback` if the name is blank.
 pub(super) fn checked(name: &str, otherwise: &str) -> Result<String, Error> {
     let name = if name.trim().is_empty() { otherwise } else { name };
     let mut errors = FieldErrors::default();

@@ -1,4 +1,4 @@
-//! Renaming and removing second factors, and new recovery codes.
+//! Renames and removes second factors, and renews recovery codes.
 
 use super::add::checked;
 use super::{Proof, Who, check, codes, tell};
@@ -9,10 +9,7 @@ use governance::event::Happening;
 use governance::ids::LoginId;
 use uuid::Uuid;
 
-/// Renames one.
-///
-/// # Errors
-/// [`Error::Invalid`] with the field `name`, [`Error::NotFound`].
+/// Renames a second factor.
 #[tracing::instrument(skip_all)]
 pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Result<(), Error> {
     let name = checked(name, "")?;
@@ -21,10 +18,7 @@ pub async fn rename(system: &System, login: LoginId, id: Uuid, name: &str) -> Re
     tx.commit().await
 }
 
-/// Removes one. With the last one, the recovery codes are gone, too.
-///
-/// # Errors
-/// [`Error::NotFound`]; what [`Proof`] is for.
+/// Removes a second factor. Removing the last one also deletes the recovery codes. Requires a recent [`Proof`].
 #[tracing::instrument(skip_all)]
 pub async fn remove(system: &System, login: LoginId, proof: Option<Proof>, id: Uuid) -> Result<(), Error> {
     let tx = system.store.write().await?;
@@ -44,10 +38,7 @@ async fn remove_in(tx: &Tx, system: &System, gone: &factors::Stored, by: Who) ->
     tell(tx, system, gone.login, by, &happening).await
 }
 
-/// Removes all second factors of someone who lost them, and tells how many there were. Only for whoever runs the server.
-///
-/// # Errors
-/// [`Error::Invalid`] with the field `email`, [`Error::NotFound`].
+/// Removes all second factors of a user who lost them, and returns their number. Only for the server administrator.
 #[tracing::instrument(skip_all)]
 pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
     let mut errors = FieldErrors::default();
@@ -60,8 +51,8 @@ pub async fn remove_all(system: &System, email: &str) -> Result<usize, Error> {
     Ok(count)
 }
 
-/// Removes all second factors of a login that its address's owner takes over from someone else: they'd be asked for what they
-/// don't have.
+/// Removes all second factors when the real owner of an email address takes over its login. Otherwise they would be
+/// asked for the previous holder's factors.
 pub(in crate::accounts) async fn remove_of_earlier_holder(
     tx: &Tx,
     system: &System,
@@ -79,10 +70,9 @@ async fn remove_every(tx: &Tx, system: &System, login: LoginId, by: Who) -> Resu
     Ok(known.len())
 }
 
-/// New recovery codes in the place of all older ones. They are shown once.
+/// Replaces all recovery codes and returns the new ones, which are shown once. Requires a recent [`Proof`].
 ///
-/// # Errors
-/// What [`Proof`] is for; [`Error::Conflict`] without a second factor.
+/// Fails with [`Error::Conflict`] if the login has no second factor.
 #[tracing::instrument(skip_all)]
 pub async fn renew_recovery_codes(system: &System, login: LoginId, proof: Option<Proof>) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;

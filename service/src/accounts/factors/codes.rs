@@ -1,23 +1,22 @@
-//! The codes of authenticator apps (TOTP, RFC 6238), and recovery codes.
+//! Authenticator app codes (TOTP, RFC 6238) and recovery codes.
 
 use crate::{Error, OrInternal, secret};
 use governance::Timestamp;
 use totp_rs::{Algorithm, Secret, TOTP};
 
-/// For how many seconds an app shows the same code.
 const STEP: u64 = 30;
 
-/// How many digits a code has.
 const DIGITS: usize = 6;
 
-/// A new secret for an app, as people can type it: 160 bits in letters and digits.
+/// Generates a 160-bit TOTP secret, in base32.
 pub(super) fn new_secret() -> String {
     Secret::Raw(secret::key()[..20].to_vec()).to_encoded().to_string()
 }
 
-/// The address that an app reads from a QR code. Its label names the server, since some apps replace an entry with the same label.
+/// Builds the `otpauth://` URI for the QR code. The label includes the server, because some apps replace an entry that
+/// has the same label.
 pub(super) fn address(secret: &str, email: &str, base_url: &str) -> String {
-    // A colon ends the issuer, so none can stand before a port.
+    // A colon ends the issuer in the label, so the colon before a port must go.
     let server = base_url.split_once("://").map_or(base_url, |(_, rest)| rest).replace(':', " ");
     let whose: String = format!("{email} ({server})").bytes().map(percent_encoded).collect();
     format!("otpauth://totp/Countersign:{whose}?secret={secret}&issuer=Countersign")
@@ -31,8 +30,8 @@ fn percent_encoded(byte: u8) -> String {
     }
 }
 
-/// For which step of time a code is right: this one, or the one before or after. `None` if it's wrong, and for every step
-/// up to `used`, whose codes were used already.
+/// Returns the time step that `code` is valid for: the current, previous or next one. Returns `None` if the code is
+/// wrong, or its step isn't later than `last_used_step`.
 pub(super) fn step_of(secret: &str, code: &str, used: i64, now: Timestamp) -> Result<Option<i64>, Error> {
     let code: String = code.chars().filter(|c| !c.is_whitespace()).collect();
     let secret = Secret::Encoded(secret.to_owned()).to_bytes().or_internal()?;
@@ -43,13 +42,12 @@ pub(super) fn step_of(secret: &str, code: &str, used: i64, now: Timestamp) -> Re
     step.map(i64::try_from).transpose().or_internal()
 }
 
-/// How many recovery codes there are at first.
 const RECOVERY_CODES: usize = 10;
 
-/// The letters and digits that no one confuses.
+/// Letters and digits, without those that are easy to confuse.
 const LETTERS: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 
-/// New recovery codes, such as `k7mw-2hq9-x3ta-b8nr`: 80 bits each.
+/// Generates recovery codes of 80 bits each, such as `k7mw-2hq9-x3ta-b8nr`.
 pub(super) fn new_recovery_codes() -> Vec<String> {
     let letter = |byte: &u8| char::from(LETTERS[usize::from(*byte % 32)]);
     let group = |bytes: &[u8]| bytes.iter().map(letter).collect::<String>();
@@ -57,17 +55,16 @@ pub(super) fn new_recovery_codes() -> Vec<String> {
     (0..RECOVERY_CODES).map(code).collect()
 }
 
-/// What is kept of a recovery code, however it is typed.
+/// Hashes a recovery code for storage, ignoring case and separators.
 pub(super) fn fingerprint(recovery_code: &str) -> String {
     secret::fingerprint(&letters_of(recovery_code))
 }
 
-/// The same for all of them.
 pub(super) fn fingerprints(recovery_codes: &[String]) -> Vec<String> {
     recovery_codes.iter().map(|code| fingerprint(code)).collect()
 }
 
-/// Whether someone typed a recovery code, and not the shorter one of an app.
+/// Returns whether the input is too long for a TOTP code, and so must be a recovery code.
 pub(super) fn is_recovery_code(typed: &str) -> bool {
     letters_of(typed).len() > DIGITS
 }
@@ -80,7 +77,7 @@ fn letters_of(code: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Of RFC 6238, appendix B: its secret, and the last six digits of its codes.
+    /// The test secret from RFC 6238, appendix B. The tests use the last six digits of the codes listed there.
     const SECRET: &str = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ";
 
     fn at(seconds: i64) -> Timestamp {

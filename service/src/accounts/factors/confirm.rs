@@ -1,4 +1,4 @@
-//! Proving with a second factor who one is.
+//! Authenticates users with a second factor.
 
 use super::passkey::{self, Signed, Site, Verification, handle, refused};
 use super::{Who, codes, tell, wrong_codes};
@@ -14,20 +14,19 @@ use governance::{Confirmation, Factor};
 use serde_json::Value;
 use std::net::IpAddr;
 
-/// What someone proves it with.
+/// A user's response to a second-factor prompt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer<'a> {
-    /// A code that an app shows.
+    /// A code from an authenticator app, or a recovery code.
     Code(&'a str),
-    /// What a passkey signed, with the challenge that the browser got.
+    /// A passkey's signed response, with the challenge that the browser received.
     Passkey { challenge: &'a str, signed: &'a str },
 }
 
-/// What `navigator.credentials.get` takes: to confirm with the passkeys of a login, or to log in with any. `None` where browsers
-/// have none. Strangers are counted by their network address: each gets a session.
+/// Returns the options for `navigator.credentials.get`, or `None` if browsers don't support passkeys at the base URL.
 ///
-/// # Errors
-/// [`Error::TooMany`] attempts from the address.
+/// With a `login`, only its passkeys are allowed. Without one, any passkey can log in, and the call is rate-limited by
+/// IP address because each call creates a session.
 #[tracing::instrument(skip_all)]
 pub async fn request_options(
     system: &System,
@@ -43,7 +42,7 @@ pub async fn request_options(
     Ok(Some(site.request(challenge, &known, Verification::Required)))
 }
 
-/// The same for the second step of a login, for which a key needs no PIN.
+/// Returns the `navigator.credentials.get` options for the second step of a login, where a security key needs no PIN.
 #[tracing::instrument(skip_all)]
 pub async fn second_step_options(system: &System, login: LoginId, challenge: &str) -> Result<Option<Value>, Error> {
     let known = credentials(system, login).await?;
@@ -55,17 +54,16 @@ async fn credentials(system: &System, login: LoginId) -> Result<Vec<String>, Err
     Ok(own.into_iter().filter_map(|own| own.credential).collect())
 }
 
-/// Confirms an act of someone who is logged in. A passkey must check who uses it: anyone at the computer can touch a key.
-///
-/// # Errors
-/// [`Error::Invalid`] with the field `code` or `passkey`, [`Error::TooMany`] attempts.
+/// Confirms an action by a logged-in user. A passkey must verify its user, because anyone at the computer can touch a
+/// security key.
 #[tracing::instrument(skip_all)]
 pub async fn confirm(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Confirmation, Error> {
     let confirmation = use_factor(system, login, answer).await?;
     confirmation.ok_or_else(|| Error::field("passkey", t!(second_factor.passkey_cannot_confirm)))
 }
 
-/// Checks a code or a signature. Returns `None` for a passkey that only saw that someone is there.
+/// Verifies a code or a passkey signature. Returns `None` for a passkey that confirmed user presence without verifying
+/// the user.
 async fn use_factor(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Option<Confirmation>, Error> {
     system.attempts().with_code(login)?;
     let tx = system.store.write().await?;
@@ -90,11 +88,9 @@ async fn use_factor(system: &System, login: LoginId, answer: Answer<'_>) -> Resu
     Ok(by.map(|by| Confirmation { by, at: system.now() }))
 }
 
-/// Checks the second step of a login. A recovery code is enough for that, and so is a key without a PIN. Neither confirms an act,
-/// so they give `None`. A recovery code is also enough to change second factors, and such a key isn't.
-///
-/// # Errors
-/// As [`confirm`].
+/// Verifies the second step of a login. A recovery code or a security key without a PIN is enough, but returns `None`
+/// because neither can confirm an action. A recovery code also allows changing second factors, while such a key
+/// doesn't.
 #[tracing::instrument(skip_all)]
 pub async fn prove(system: &System, login: LoginId, answer: Answer<'_>) -> Result<Option<Confirmation>, Error> {
     let code = match answer {
@@ -114,12 +110,11 @@ pub async fn prove(system: &System, login: LoginId, answer: Answer<'_>) -> Resul
     Ok(None)
 }
 
-/// Logs in with a passkey alone, from a network address. The passkey checks who uses it, so no password is needed. It isn't
-/// enough for somebody who has none and logs in with a provider: that would lead around the provider.
+/// Logs in with only a passkey. The passkey must verify its user, which replaces the password. Users who have a
+/// provider and no password are refused, because they would bypass the provider.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the field `passkey`; [`Error::TooMany`] attempts; [`Error::BadCredentials`] for somebody who is
-/// no active member anywhere; [`Error::Conflict`] where passwords are turned off, and so everyone uses single sign-on.
+/// Fails with [`Error::BadCredentials`] if the user has no active membership, and with [`Error::Conflict`] if passwords
+/// are turned off so that everyone uses single sign-on.
 #[tracing::instrument(skip_all)]
 pub async fn log_in(
     system: &System,
@@ -131,7 +126,7 @@ pub async fn log_in(
     let answer = passkey::Answer::read(signed)?;
     let tx = system.store.write().await?;
     let own = find(&tx, &answer).await?.ok_or_else(unknown)?;
-    // Nothing else says who wants to log in.
+    // The user handle is required, because nothing else identifies the user here.
     if answer.user.is_none() {
         return Err(refused());
     }
@@ -162,7 +157,7 @@ async fn check_code(tx: &Tx, system: &System, login: LoginId, code: &str) -> Res
     Err(Error::field("code", t!(second_factor.code_wrong)))
 }
 
-/// The passkey that answered, unless it says that it's someone else's.
+/// Finds the passkey that sent the response, unless the response's user handle names another login.
 async fn find(tx: &Tx, answer: &passkey::Answer) -> Result<Option<Stored>, Error> {
     let found = factors::by_credential(tx, &answer.id).await?;
     Ok(found.filter(|own| answer.user.as_ref().is_none_or(|user| *user == handle(own.login))))
@@ -176,9 +171,9 @@ async fn check_passkey(
     answer: &passkey::Answer,
 ) -> Result<Signed, Error> {
     let signed = Site::of(system).and_then(|site| site.signed(challenge, answer, &own.key)).ok_or_else(refused)?;
-    // A passkey that counts and doesn't count on was copied.
+    // If a passkey has a signature counter that doesn't increase, the passkey was cloned.
     let goes_on = signed.counter > own.counter || (signed.counter == 0 && own.counter == 0);
-    // A laptop with its lid closed verifies no one, and does again later.
+    // Keep the flag once it's set. A laptop can't verify its user while the lid is closed, but can again later.
     let own = &Stored { verifies_user: Some(signed.verified || own.verifies_user == Some(true)), ..own.clone() };
     if goes_on && factors::note_use(tx, own, signed.counter, system.now()).await? { Ok(signed) } else { Err(refused()) }
 }

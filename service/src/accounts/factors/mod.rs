@@ -1,16 +1,16 @@
-//! Second factors: passkeys, authenticator apps, and recovery codes for when both are lost. They belong to a login, as its
-//! password does, and so to all organizations that it's a member of.
+//! Second factors: passkeys, authenticator apps, and recovery codes in case both are lost. Like the password, they
+//! belong to a login and apply in all of its organizations.
 //!
-//! | module | verbs |
+//! | module | purpose |
 //! |---|---|
-//! | `add` | add a passkey or an app, with the first one recovery codes |
-//! | `change` | rename, remove; new recovery codes |
-//! | `confirm` | the second step of a log-in, log in with a passkey, confirm an approval |
-//! | `passkey`, `codes` | what browsers and apps send, and whether it's right |
-//! | `wrong_codes` | how many can be wrong in a day |
+//! | `add` | add a passkey or an app, and create recovery codes with the first one |
+//! | `change` | rename or remove a factor, renew the recovery codes |
+//! | `confirm` | check a login's second step, log in with a passkey, confirm an approval |
+//! | `passkey`, `codes` | verify WebAuthn responses and TOTP codes |
+//! | `wrong_codes` | limit wrong codes per day |
 //!
-//! Whoever changes them proved just before who they are ([`Proof`]), so that no one can do it at a computer that was left
-//! alone. Each change is told to the person by email.
+//! Changing factors requires recent authentication ([`Proof`]), so no one can do it at an unattended computer. The user
+//! gets an email about each change.
 
 mod add;
 mod change;
@@ -44,46 +44,47 @@ pub struct OwnFactor {
     pub name: String,
     pub created_at: Timestamp,
     pub used_at: Option<Timestamp>,
-    /// False for a passkey that never checked who used it, such as a key without a PIN.
+    /// False for a passkey that has never verified its user, such as a security key without a PIN.
     pub can_confirm: bool,
 }
 
-/// How a login can be confirmed.
+/// A login's second factors, as their owner sees them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OwnFactors {
-    /// The oldest first.
+    /// Sorted oldest first.
     pub factors: Vec<OwnFactor>,
-    /// How many recovery codes are left.
+    /// Number of unused recovery codes.
     pub recovery_codes: u64,
 }
 
 impl OwnFactors {
-    /// Whether there is one of a kind.
     pub fn has(&self, factor: Factor) -> bool {
         self.factors.iter().any(|own| own.factor == factor)
     }
 
-    /// Whether someone proved lately enough who they are to change these.
+    /// Returns whether `proof` is recent enough to change these factors.
     pub fn can_change(&self, proof: Option<Proof>, now: Timestamp) -> bool {
         check(proof, !self.factors.is_empty(), now).is_ok()
     }
 }
 
-/// That a person proved who they are, and when. It's needed to change second factors, and the email address without a password.
+/// Evidence that a user authenticated at a certain time. Required to change second factors, and to change the email
+/// address without a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Proof {
     pub at: Timestamp,
-    /// With which second factor; `None` for a recovery code, and for a password or a provider where there is none.
+    /// The second factor used. `None` for a recovery code, or for a password or provider if the user has no second
+    /// factor.
     pub by: Option<Factor>,
 }
 
 impl Proof {
-    /// Whether it counts at an instant, for as long as a [`Confirmation`].
+    /// Returns whether the proof is still valid at `now`. It lasts as long as a [`Confirmation`].
     pub fn counts(&self, now: Timestamp) -> bool {
         (now - self.at).abs() <= Confirmation::LASTS
     }
 
-    /// The same for an approval, which takes a second factor.
+    /// Converts the proof into a confirmation for an approval, if a second factor was used.
     pub fn confirmation(self) -> Option<Confirmation> {
         self.by.map(|by| Confirmation { by, at: self.at })
     }
@@ -95,8 +96,8 @@ impl From<Confirmation> for Proof {
     }
 }
 
-/// Whether second factors can be changed: by someone who proved lately who they are. A recovery code is enough for that,
-/// since they may have lost the rest.
+/// Fails unless the user authenticated recently enough to change second factors. A recovery code is enough, because the
+/// user might have lost their other factors.
 fn check(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), Error> {
     if proof.is_some_and(|proof| proof.counts(now)) {
         return Ok(());
@@ -107,7 +108,7 @@ fn check(proof: Option<Proof>, has_factors: bool, now: Timestamp) -> Result<(), 
     Err(Error::field("password", t!(second_factor.password_again)))
 }
 
-/// The second factors of a login.
+/// Lists a login's second factors.
 #[tracing::instrument(skip_all)]
 pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
     let tx = system.store.read().await?;
@@ -125,21 +126,21 @@ pub async fn own(system: &System, login: LoginId) -> Result<OwnFactors, Error> {
     })
 }
 
-/// Whether browsers have passkeys here: not at a public address without TLS, nor with an IP address.
+/// Returns whether browsers support passkeys at the base URL. They don't at an IP address, or without TLS outside
+/// localhost.
 pub fn has_passkeys(system: &System) -> bool {
     passkey::Site::of(system).is_some()
 }
 
-/// Whether a login has any.
+/// Returns whether a login has a second factor.
 #[tracing::instrument(skip_all)]
 pub async fn any(system: &System, login: LoginId) -> Result<bool, Error> {
     factors::any(&system.store.read().await?, login).await
 }
 
-/// Lets a person into their organization, unless it requires a second factor and they have none. Tells whether it requires one.
+/// Enforces the organization's second-factor requirement, and returns whether it has one.
 ///
-/// # Errors
-/// [`Error::SecondFactorMissing`].
+/// Fails with [`Error::SecondFactorMissing`] if a second factor is required and the login has none.
 #[tracing::instrument(skip_all)]
 pub async fn admit(system: &System, caller: &Caller, login: LoginId) -> Result<bool, Error> {
     let tx = system.store.read_single().await?;
@@ -147,7 +148,7 @@ pub async fn admit(system: &System, caller: &Caller, login: LoginId) -> Result<b
     if required && !factors::any(&tx, login).await? { Err(Error::SecondFactorMissing) } else { Ok(required) }
 }
 
-/// The organizations that a login can open without a second factor, by name.
+/// Returns the login's memberships in organizations that don't require a second factor, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn open_without(system: &System, login: LoginId) -> Result<Vec<Membership>, Error> {
     let tx = system.store.read().await?;
@@ -162,11 +163,12 @@ pub async fn open_without(system: &System, login: LoginId) -> Result<Vec<Members
     Ok(open)
 }
 
-/// Writes what happened to a login into the log of each of its organizations. The person gets one email of it, also if it was
-/// their own act: someone else could have done it in their place. They are alerted of what the server's administrator did.
+/// Records an event in the audit log of each of the login's organizations. If the user is the actor, they get one
+/// email, because someone else could have acted as them. If the server administrator is the actor, the user gets an
+/// alert.
 async fn tell(tx: &Tx, system: &System, login: LoginId, actor: Who, happening: &Happening) -> Result<(), Error> {
     let mut memberships = members::memberships(tx, login).await?;
-    // Whoever writes to several organizations locks them in the same order.
+    // Lock organizations in id order, like every writer that changes several.
     memberships.sort_by_key(|held| held.organization.id);
     for held in memberships {
         let actor = match actor {
@@ -184,11 +186,11 @@ async fn tell(tx: &Tx, system: &System, login: LoginId, actor: Who, happening: &
     Ok(())
 }
 
-/// Who changed how a login can be confirmed.
+/// The actor who changed a login's second factors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Who {
-    /// The person.
+    /// The user who owns the login.
     Owner,
-    /// Whoever runs the server.
+    /// The server administrator.
     Administrator,
 }

@@ -1,7 +1,7 @@
-//! Passkeys: the server's part of Web Authentication (W3C, level 3, sections 7.1 and 7.2).
+//! Passkeys: the server side of Web Authentication (W3C, level 3, sections 7.1 and 7.2).
 //!
-//! A browser signs a challenge that works once. Attestation isn't asked for: it would say who made the authenticator, and
-//! none is refused.
+//! The browser signs a single-use challenge. We don't request attestation, because it only identifies the
+//! authenticator's vendor and all vendors are accepted.
 //!
 //! `ring` checks the signatures, and `ciborium` reads the CBOR. We don't use `webauthn-rs`: versions 0.6.2 and 0.6.3 can't verify
 //! Ed25519 signatures, so stored passkeys of that kind would stop working. Earlier versions need OpenSSL.
@@ -17,18 +17,17 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use url::Url;
 
-/// How long a browser may take, in milliseconds.
+/// Time limit for the browser's passkey prompt.
 const PATIENCE: u64 = 5 * 60 * 1000;
 
-/// The longest name of a passkey, in bytes.
 const CREDENTIAL_MOST: usize = 1023;
 
-/// A new challenge: 32 random bytes.
+/// Generates a challenge of 32 random bytes, in base64url.
 pub fn challenge() -> String {
     URL_SAFE_NO_PAD.encode(secret::key())
 }
 
-/// Where passkeys belong to: the public address.
+/// The WebAuthn relying party: the origin and domain of the server's base URL.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Site {
     origin: String,
@@ -36,7 +35,8 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// The site of this installation; `None` where browsers have no passkeys: without TLS, and at an IP address.
+    /// Returns `None` if browsers don't support passkeys at the base URL: at an IP address, or without TLS outside
+    /// localhost.
     pub(super) fn of(system: &System) -> Option<Self> {
         Self::at(system.base_url())
     }
@@ -48,7 +48,7 @@ impl Site {
         (url.scheme() == "https" || local).then(|| Self { origin: url.origin().ascii_serialization(), domain })
     }
 
-    /// What `navigator.credentials.create` takes. Texts stand for bytes (base64url).
+    /// Builds the options for `navigator.credentials.create`. Binary values are base64url strings.
     pub(super) fn creation(&self, challenge: &str, owner: &Login, known: &[String]) -> Value {
         let algorithms = ALGORITHMS.map(|algorithm| json!({ "type": "public-key", "alg": algorithm }));
         json!({
@@ -63,7 +63,7 @@ impl Site {
         })
     }
 
-    /// What `navigator.credentials.get` takes: for the `known` passkeys, or for any if there are none.
+    /// Builds the options for `navigator.credentials.get`. If `allowed_ids` is empty, any passkey is allowed.
     pub(super) fn request(&self, challenge: &str, known: &[String], verification: Verification) -> Value {
         json!({
             "challenge": challenge,
@@ -77,7 +77,7 @@ impl Site {
         })
     }
 
-    /// Checks a new passkey.
+    /// Verifies the registration of a new passkey.
     pub(super) fn created(&self, challenge: &str, answer: &Answer) -> Option<Created> {
         self.check(answer, "webauthn.create", challenge)?;
         let data = answer.attested_data()?;
@@ -85,7 +85,7 @@ impl Site {
         if !self.owns(&data) || !data.has(PRESENT | HAS_KEY) {
             return None;
         }
-        // The model of the authenticator comes first.
+        // Skip the 16-byte AAGUID, which identifies the authenticator's model.
         let (length, rest) = data.rest.get(16..)?.split_at_checked(2)?;
         let length = usize::from(u16::from_be_bytes(length.try_into().ok()?));
         let (credential, key) = rest.split_at_checked(length)?;
@@ -99,7 +99,8 @@ impl Site {
         })
     }
 
-    /// Checks a signature by the passkey with this key. Gives how often it signed.
+    /// Verifies a signature against the passkey's public `key`, and returns the signature counter and verification
+    /// flag.
     pub(super) fn signed(&self, challenge: &str, answer: &Answer, key: &str) -> Option<Signed> {
         self.check(answer, "webauthn.get", challenge)?;
         let data = AuthenticatorData::read(&answer.authenticator_data)?;
@@ -110,12 +111,13 @@ impl Site {
         good.then(|| data.signed())
     }
 
-    /// Whether the browser did what it was asked for, on a page of this site.
+    /// Checks that the client data has the expected type, challenge and origin, and doesn't come from a cross-origin
+    /// frame.
     fn check(&self, answer: &Answer, kind: &str, challenge: &str) -> Option<()> {
         let client: ClientData = serde_json::from_slice(&answer.client_data).ok()?;
         let right = client.kind == kind && client.challenge == challenge && client.origin == self.origin;
         let is_framed = client.cross_origin || client.top_origin.is_some_and(|top| top != self.origin);
-        // Without a challenge, a signature would work again and again.
+        // With an empty challenge, a signature could be replayed.
         (right && !challenge.is_empty() && !is_framed).then_some(())
     }
 
@@ -124,30 +126,30 @@ impl Site {
     }
 }
 
-/// Whether a passkey must check who uses it, or only that someone is there.
+/// Whether a passkey must verify its user, or only needs to confirm user presence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verification {
     Required,
     Preferred,
 }
 
-/// A new passkey. Its id and its public key are in base64url.
+/// A newly registered passkey. The credential id and the public key are in base64url.
 pub(super) struct Created {
     pub credential: String,
     pub key: String,
     pub first_use: Signed,
 }
 
-/// What a signature says besides.
+/// The authenticator's state at one use of a passkey.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Signed {
-    /// How often the passkey signed; 0 if it doesn't count.
+    /// The signature counter, or 0 if the authenticator has none.
     pub counter: i64,
-    /// Whether it checked who used it: by a fingerprint, a face or a PIN.
+    /// Whether the authenticator verified the user by fingerprint, face or PIN.
     pub verified: bool,
 }
 
-/// By which name a passkey knows whose it is.
+/// Returns the WebAuthn user handle, which a passkey stores to identify its login.
 pub(super) fn handle(login: LoginId) -> String {
     URL_SAFE_NO_PAD.encode(login.0)
 }
@@ -156,13 +158,13 @@ fn descriptors(credentials: &[String]) -> Vec<Value> {
     credentials.iter().map(|id| json!({ "type": "public-key", "id": id })).collect()
 }
 
-/// What `public/passkey-step.js` sends: the browser's answer, its bytes in base64url.
+/// The browser's WebAuthn response, as sent by `public/passkey-step.js`. Binary values are in base64url.
 #[derive(Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct Answer {
-    /// The passkey's name.
+    /// The credential id.
     pub id: String,
-    /// Whose it says that it is.
+    /// The user handle that the passkey reports.
     pub user: Option<String>,
     #[serde(deserialize_with = "bytes")]
     client_data: Vec<u8>,
@@ -175,10 +177,7 @@ pub(super) struct Answer {
 }
 
 impl Answer {
-    /// Reads it.
-    ///
-    /// # Errors
-    /// [`Error::Invalid`] with the field `passkey`.
+    /// Parses the JSON response. Fails with [`Error::Invalid`] on the field `passkey`.
     pub(super) fn read(text: &str) -> Result<Self, Error> {
         serde_json::from_str(text).map_err(|_| refused())
     }
@@ -193,17 +192,18 @@ impl Answer {
     }
 }
 
-/// The answer to everything that is wrong with a passkey: only the browser's own mistakes and forgeries come here.
+/// Returns the generic error for a failed passkey check. Only browser bugs and forgeries cause it.
 pub(super) fn refused() -> Error {
     Error::field("passkey", t!(second_factor.passkey_unchecked))
 }
 
+/// Deserializes a base64url string into bytes.
 fn bytes<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<u8>, D::Error> {
     let text = String::deserialize(deserializer)?;
     URL_SAFE_NO_PAD.decode(text).map_err(serde::de::Error::custom)
 }
 
-/// What the browser says of the page that asked.
+/// The browser's description of the page that made the WebAuthn call (`clientDataJSON`).
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct ClientData {
@@ -216,19 +216,17 @@ struct ClientData {
     top_origin: Option<String>,
 }
 
-/// Someone touched it.
+// Flags in the authenticator data.
 const PRESENT: u8 = 1;
-/// It checked who.
 const VERIFIED: u8 = 1 << 2;
-/// It can be backed up, and it is.
 const BACKUP_ELIGIBLE: u8 = 1 << 3;
 const BACKED_UP: u8 = 1 << 4;
-/// It says its public key.
+/// The authenticator data includes a credential id and a public key.
 const HAS_KEY: u8 = 1 << 6;
 
-/// What the authenticator says.
+/// The parsed authenticator data of a WebAuthn response.
 struct AuthenticatorData<'a> {
-    /// The hash of the site's domain.
+    /// The SHA-256 of the relying party's domain.
     site: &'a [u8],
     flags: u8,
     counter: u32,

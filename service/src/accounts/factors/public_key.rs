@@ -1,4 +1,4 @@
-//! The public key of a passkey, as authenticators write it (RFC 9052), and signatures by it.
+//! Parses the COSE public keys of passkeys (RFC 9052), and verifies signatures.
 
 use ciborium::Value;
 use ring::agreement::{self, ECDH_P256, EphemeralPrivateKey};
@@ -7,10 +7,10 @@ use ring::signature::{
     ECDSA_P256_SHA256_ASN1, ED25519, RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents, UnparsedPublicKey,
 };
 
-/// The algorithms that are taken, by their numbers, the preferred one first: ES256, EdDSA, RS256.
+/// COSE ids of the supported algorithms, in order of preference: ES256, EdDSA, RS256.
 pub(super) const ALGORITHMS: [i64; 3] = [-7, -8, -257];
 
-/// How deep CBOR from an authenticator can be nested.
+/// Nesting limit for CBOR from an authenticator.
 const MAX_DEPTH: usize = 8;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -33,13 +33,13 @@ pub(super) fn read_map(mut bytes: &[u8]) -> Option<(Entries, &[u8])> {
 }
 
 impl PublicKey {
-    /// Reads the key at the beginning of `bytes`, and gives what follows it.
+    /// Parses the key at the start of `bytes`. Returns the key, and the bytes that follow it.
     pub(super) fn read(bytes: &[u8]) -> Option<(Self, &[u8])> {
         let (fields, rest) = read_map(bytes)?;
         let field = |label: i64| fields.iter().find(|(found, _)| *found == Value::from(label)).map(|(_, value)| value);
         let number = |label| i64::try_from(field(label)?.as_integer()?).ok();
         let bytes = |label| field(label)?.as_bytes().cloned();
-        // The type of the key, the algorithm, and the curve or the modulus.
+        // Label 1 is the key type, 3 the algorithm, and -1 the curve or the modulus.
         let key = match (number(1)?, number(3)?) {
             (2, -7) if number(-1) == Some(1) => Self::Es256([vec![4], bytes(-2)?, bytes(-3)?].concat()),
             (1, -8) if number(-1) == Some(6) => Self::EdDsa(bytes(-2)?),
@@ -49,11 +49,12 @@ impl PublicKey {
         Some((key, rest))
     }
 
-    /// Whether it can verify a signature at all. A passkey signs nothing when it's created, so that would show only later.
+    /// Returns whether the key is well-formed. A passkey signs nothing at registration, so a bad key would otherwise
+    /// fail only later.
     pub(super) fn is_valid(&self) -> bool {
         let is_odd = |number: &[u8]| number.first() != Some(&0) && number.last().is_some_and(|byte| byte % 2 == 1);
         match self {
-            // A key agreement is the only way to have `ring` check that a point is on the curve.
+            // A key agreement is the only way to make `ring` check that a point is on the curve.
             Self::Es256(point) => EphemeralPrivateKey::generate(&ECDH_P256, &SystemRandom::new())
                 .and_then(|own| {
                     agreement::agree_ephemeral(own, &agreement::UnparsedPublicKey::new(&ECDH_P256, point), |_| ())
@@ -66,7 +67,7 @@ impl PublicKey {
         }
     }
 
-    /// Whether it belongs to the key that signed `message`.
+    /// Returns whether `signature` is a valid signature of `message` for this key.
     pub(super) fn verifies(&self, message: &[u8], signature: &[u8]) -> bool {
         let verified = match self {
             Self::Es256(point) => UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, point).verify(message, signature),
@@ -101,7 +102,7 @@ mod tests {
          2f50fbeea88405d40e4e6630cd837aed59fa97fa7bc0d5659129c917832bb4e08e08679492f69bb3e4ff71035ebc9c9d08b0",
     ];
 
-    /// Reads the key, and checks that it verifies the signature of the message only.
+    /// Parses the key, and asserts that it accepts only the right message and signature.
     fn check(key: &[&[u8]], signature: &[u8]) {
         let bytes = [&key.concat()[..], b"rest"].concat();
         let (key, rest) = PublicKey::read(&bytes).unwrap();

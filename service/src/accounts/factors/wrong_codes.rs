@@ -1,5 +1,5 @@
-//! How many wrong codes can be entered for a login in a day, and the email about them. Only someone who has the password is
-//! asked for a code, so whoever guesses codes has it.
+//! Limits the wrong second-factor codes per login and day, and warns the user by email. A code is only requested after
+//! the password, so anyone who guesses codes already has the password.
 
 use crate::store::account_mails::{self, About};
 use crate::store::{Tx, factors, logins, wrong_codes};
@@ -7,16 +7,14 @@ use crate::{Error, System};
 use chrono::TimeDelta;
 use governance::ids::LoginId;
 
-/// For how long a wrong code counts. Within that time, one email is sent.
+/// The period in which a wrong code counts toward the limit. At most one email is sent per period.
 const COUNTS: TimeDelta = TimeDelta::days(1);
 
-/// After how many no other code is taken.
+/// After this many wrong codes, all codes are refused.
 const MOST: usize = 20;
 
-/// Whether another code can be tried. Nobody else tries one until the transaction ends.
-///
-/// # Errors
-/// [`Error::Invalid`] with the field `code`.
+/// Fails if the login has reached the limit of wrong codes. Locks the login until the transaction ends, so that
+/// attempts can't run concurrently.
 pub(super) async fn check(tx: &Tx, system: &System, login: LoginId) -> Result<(), Error> {
     factors::for_change(tx, login).await?;
     if wrong_codes::of_login(tx, login, system.now()).await?.count < MOST {
@@ -26,7 +24,7 @@ pub(super) async fn check(tx: &Tx, system: &System, login: LoginId) -> Result<()
     Err(Error::field("code", says))
 }
 
-/// Notes that a code was wrong, and mails the login's holder, once a day. Ends the transaction.
+/// Records a wrong code, emails the user at most once a day, and commits the transaction.
 pub(super) async fn note(tx: Tx, system: &System, login: LoginId) -> Result<(), Error> {
     let now = system.now();
     let mut mail_to = None;

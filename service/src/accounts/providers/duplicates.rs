@@ -1,7 +1,8 @@
 //! Keeps each person to one active member of an organization.
 //!
-//! A new member is refused if providers know them as an existing one ([`find`]). But a provider can also show later that two
-//! members are one person. Then one of them stays, and the other is deactivated as its duplicate ([`merge`]).
+//! A new member is refused if providers identify them as an existing member ([`find`]). A provider can also reveal
+//! later that two members are the same person. Then one member is kept, and the other is deactivated as a duplicate
+//! ([`merge`]).
 
 use super::groups::MemberSync;
 use super::scim;
@@ -17,7 +18,7 @@ use governance::people::{Identifiers, Member, Roster};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// Returns the identifiers of a login, which needn't be a member yet.
+/// Collects the email addresses, provider subjects and SCIM users of a login, which doesn't have to be a member yet.
 pub(in crate::accounts) async fn identify_login(
     tx: &Tx,
     organization: OrganizationId,
@@ -50,7 +51,7 @@ pub(crate) async fn identify_member(
     identify_login(tx, organization, &logins::of_member(tx, member).await?).await
 }
 
-/// Returns the members who are the person with these identifiers, the active ones first.
+/// Returns the members that match the person's identifiers, active members first.
 pub(in crate::accounts) async fn find<'a>(
     tx: &Tx,
     organization: OrganizationId,
@@ -66,7 +67,7 @@ pub(in crate::accounts) async fn find<'a>(
         for address in &addresses {
             for StoredUser { resource, member, .. } in users::with_address(tx, connection.id, address).await? {
                 candidates.extend(member);
-                // A user who hasn't joined yet is this person.
+                // A SCIM user with this address and no member yet is the same person.
                 if member.is_none() {
                     person.scim_addresses.extend(resource.attributes.addresses());
                     person.scim_users.entry(connection.id).or_insert(resource.id);
@@ -87,7 +88,7 @@ pub(in crate::accounts) async fn find<'a>(
     Ok(found)
 }
 
-/// Returns the other members who are the person with these identifiers, unless they are marked as one with `member`.
+/// Returns the other members that match the person's identifiers and aren't yet marked as the same person as `member`.
 pub(in crate::accounts) async fn find_unmarked<'a>(
     tx: &Tx,
     organization: OrganizationId,
@@ -100,14 +101,14 @@ pub(in crate::accounts) async fn find_unmarked<'a>(
     Ok(found)
 }
 
-/// Whether anyone ever got into the member's account. SCIM creates members before their first login.
+/// Returns whether anyone has ever accessed the member's account. SCIM creates members before their first login.
 pub(super) async fn is_in_use(tx: &Tx, member: MemberId) -> Result<bool, Error> {
     let login = logins::of_member(tx, member).await?;
     Ok(login.has_password() || is_verified(tx, login.id).await? || !providers::of_login(tx, login.id).await?.is_empty())
 }
 
-/// Brings the marks of a member up to date, after a provider said something about them. `also` is known to be the same person,
-/// whatever the addresses. Returns the roster as it is then.
+/// Updates a member's duplicate marks after new data from a provider, and returns the updated roster. `known_duplicate`
+/// is treated as the same person regardless of email addresses.
 pub(super) async fn merge(sync: MemberSync<'_>, member: MemberId, also: Option<MemberId>) -> Result<Roster, Error> {
     let MemberSync { tx, organization, .. } = sync;
     let person = identify_member(tx, organization, member).await?;
@@ -126,7 +127,7 @@ pub(super) async fn merge(sync: MemberSync<'_>, member: MemberId, also: Option<M
     if counted.len() == 1 { Ok(roster.clone()) } else { facts::roster(tx, organization).await }
 }
 
-/// Marks the newer of two members as the duplicate of the older, and leaves both active for an admin to choose.
+/// Marks the newer of two members as a duplicate of the older. Both stay active, so that an admin can choose.
 pub(super) async fn mark_pair(sync: MemberSync<'_>, pair: [MemberId; 2]) -> Result<(), Error> {
     let [one, other] = pair.map(|id| sync.roster.counted_as(id));
     if one == other || pair.iter().any(|id| sync.roster.active(*id).is_none()) {
@@ -138,7 +139,7 @@ pub(super) async fn mark_pair(sync: MemberSync<'_>, pair: [MemberId; 2]) -> Resu
     Ok(())
 }
 
-/// Removes the marks between a member and those whom a provider tells apart from them by now.
+/// Removes the duplicate marks between a member and any members that a provider now identifies as different people.
 async fn unmark_other_people(sync: MemberSync<'_>, member: MemberId, person: &Identifiers) -> Result<Roster, Error> {
     let MemberSync { tx, organization, roster, .. } = sync;
     for (duplicate, counted) in
@@ -155,7 +156,8 @@ async fn unmark_other_people(sync: MemberSync<'_>, member: MemberId, person: &Id
     facts::roster(tx, organization).await
 }
 
-/// Chooses the member who stays: one who is active, an owner, linked, in use, managed, and the oldest, in this order.
+/// Chooses which of several duplicates to keep. Prefers, in order: active, owner, linked to a provider, in use, managed
+/// by SCIM, oldest.
 async fn choose_kept(sync: MemberSync<'_>, roster: &Roster, members: &BTreeSet<MemberId>) -> Result<MemberId, Error> {
     if let [only] = Vec::from_iter(members)[..] {
         return Ok(*only);

@@ -1,4 +1,5 @@
-//! The groups of members at providers, from their last login and from SCIM, and the teams and org roles that follow.
+//! Loads members' provider groups, from their last login and from SCIM, and syncs the teams and org roles that the
+//! groups grant.
 
 use super::Provider;
 use crate::accounts::founding::enrol;
@@ -15,10 +16,10 @@ use governance::single_sign_on::{Described, SignOnRules};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// The members whose groups at a provider are known, with these groups.
+/// Group names by member, for the members whose groups at a provider are known.
 pub(super) type Groups = BTreeMap<MemberId, BTreeSet<String>>;
 
-/// The groups of `only` one member, or of all.
+/// Loads the provider groups of one member, or of all members if `only` is `None`.
 pub(super) async fn known(
     tx: &Tx,
     organization: OrganizationId,
@@ -47,7 +48,7 @@ pub(super) async fn known(
     Ok(known.into_iter().filter_map(|(member, groups)| Some((member, groups.all(any_group_was_sent)?))).collect())
 }
 
-/// Adds the groups that SCIM has members in. Gives whether it has any groups.
+/// Adds members' SCIM groups to `known`, and returns whether any SCIM group was found.
 async fn add_sent(
     tx: &Tx,
     connection: Uuid,
@@ -74,29 +75,29 @@ async fn add_sent(
     Ok(!groups.is_empty())
 }
 
-/// A member with the teams and org roles that their groups give.
+/// Returns a copy of the member with the teams and org roles that the rules grant for `groups`.
 pub(super) fn applied(rules: &SignOnRules, provider: &Provider, member: &Member, groups: &BTreeSet<String>) -> Member {
     rules.applied(member, &Described { issuer: &provider.issuer, email: &member.email, groups: Some(groups) })
 }
 
-/// Changes that a provider brings about in an organization, which is locked.
+/// The context for applying a provider's changes to an organization's members. The organization must be locked.
 #[derive(Clone, Copy)]
 pub(super) struct MemberSync<'a> {
     pub tx: &'a Tx,
     pub system: &'a System,
     pub organization: OrganizationId,
     pub provider: &'a Provider,
-    /// As it was before these changes.
+    /// The roster before these changes.
     pub roster: &'a Roster,
 }
 
 impl MemberSync<'_> {
-    /// The organization's rules.
+    /// Loads the organization's single sign-on rules.
     pub(super) async fn rules(self) -> Result<SignOnRules, Error> {
         Ok(providers::rules(self.tx, self.organization).await?.present(self.roster))
     }
 
-    /// Gives a member, who is as in `before`, the teams and org roles of `wanted` and then those of their groups.
+    /// Updates a member from `before` to the teams and org roles of `desired`, with the group rules applied on top.
     pub(super) async fn follow_groups(self, before: &Member, wanted: &Member) -> Result<(), Error> {
         match known(self.tx, self.organization, self.provider, Some(before.id)).await?.get(&before.id) {
             Some(groups) => self.settle(before, &applied(&self.rules().await?, self.provider, wanted, groups)).await,
@@ -104,7 +105,7 @@ impl MemberSync<'_> {
         }
     }
 
-    /// Gives everyone the teams and org roles of their groups.
+    /// Applies the group rules to every member whose groups are known.
     pub(super) async fn follow_all_groups(self) -> Result<(), Error> {
         let rules = self.rules().await?;
         if rules.groups.is_empty() {
@@ -117,7 +118,7 @@ impl MemberSync<'_> {
         Ok(())
     }
 
-    /// Writes and logs the teams and org roles that a member gets and loses.
+    /// Saves and records the teams and org roles that a member gains and loses.
     pub(super) async fn settle(self, before: &Member, after: &Member) -> Result<(), Error> {
         let changes = moves(before, after, self.roster);
         if changes.is_empty() {
@@ -127,18 +128,18 @@ impl MemberSync<'_> {
         self.log_change(&after.name, changes.join("; ")).await
     }
 
-    /// Logs what the provider did to the member with this name.
+    /// Records an audit event for a change that the provider made to the named member.
     pub(super) async fn log_change(self, name: &str, change: String) -> Result<(), Error> {
         self.log(name, Happening::MemberSynced { provider: self.provider.name.clone(), change }).await
     }
 
-    /// Logs what happened to the member with this name.
+    /// Records an audit event about the named member, with the system as the actor.
     pub(super) async fn log(self, name: &str, happening: Happening) -> Result<(), Error> {
         events::tell_of(self.tx, self.system, self.organization, Actor::System, t!(subjects.member, name), happening)
             .await
     }
 
-    /// Makes a login a member, without teams and org roles.
+    /// Adds a login as a member without teams or org roles.
     pub(super) async fn enrol(self, login: &logins::Login, name: String) -> Result<Member, Error> {
         let Self { tx, system, organization, .. } = self;
         let id = enrol(tx, system, organization, login, &name, [], []).await?;

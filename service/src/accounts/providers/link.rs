@@ -1,4 +1,4 @@
-//! Links the account of a provider to the login of someone who is logged in, whatever its address.
+//! Links a provider account to the current user's login, even if their email addresses differ.
 
 use super::groups::MemberSync;
 use super::sign_in::{LinkChange, lock_organizations, update_memberships};
@@ -11,15 +11,18 @@ use crate::{Error, System};
 use governance::Timestamp;
 use governance::ids::LoginId;
 
-/// Links an account, and mails the login's holder. The link is a new way in, so it needs a recent `proof`, unless the provider
-/// verified the login's own address. An account moves over from a login whose members are all deactivated.
+/// Links a provider account, and emails the user. The link is a new way to log in, so it needs a recent `proof`, unless
+/// the provider verified the login's own address. An account can move over from a login whose members are all
+/// deactivated.
 ///
-/// The account of an active member is refused. But if the person just logged in to it, at `authenticated_at`, then they showed
-/// that both members are theirs, and one is marked as a duplicate.
+/// An account that belongs to an active member is refused. But if the user just logged in to it (`authenticated_at`),
+/// they have shown that both members are theirs, and one is marked as a duplicate.
 ///
-/// # Errors
-/// [`Error::NotFound`] for an unknown provider; [`Error::Conflict`], in words, without a proof, without a verified address in the
-/// provider's domains if it has any, for the account of another member, and where the login has another account there.
+/// Fails with a user-facing [`Error::Conflict`] if:
+/// - the proof is missing
+/// - the provider restricts domains, and the account has no verified address in them
+/// - the account belongs to another member
+/// - the login already has another account at this provider
 #[tracing::instrument(skip_all)]
 pub async fn link(
     system: &System,
@@ -29,7 +32,7 @@ pub async fn link(
     proof: Option<Proof>,
 ) -> Result<(), Error> {
     let (provider, identity) = identity.checked(system)?;
-    // Anyone can have an account at such a provider, and enter an address of these domains there.
+    // Anyone can create an account at such a provider and enter an unverified address in an allowed domain.
     if identity.email.is_empty() && !provider.domains.is_empty() {
         return Err(Error::Conflict(t!(single_sign_on.link_unverified, provider = provider.name)));
     }
@@ -75,7 +78,7 @@ pub async fn link(
     tx.commit().await
 }
 
-/// Marks the members of two logins as one person, in each organization that has both.
+/// Marks the members of two logins as the same person, in each organization that has both.
 async fn mark_members(
     tx: &Tx,
     system: &System,
@@ -92,15 +95,16 @@ async fn mark_members(
     Ok(())
 }
 
-/// Whether `old` is deactivated everywhere, and `new` is a member in each of its organizations. Elsewhere the account could let
-/// someone join again who was deactivated.
+/// Returns whether `old` is deactivated everywhere and `new` is a member of all its organizations. Otherwise, moving
+/// the account could let a deactivated person rejoin.
 async fn is_replaced_by(tx: &Tx, old: LoginId, new: LoginId) -> Result<bool, Error> {
     let (theirs, own) = (logins::members(tx, old).await?, logins::members(tx, new).await?);
     let is_covered = theirs.iter().all(|(organization, ..)| own.iter().any(|(own, ..)| own == organization));
     Ok(is_covered && members::memberships(tx, old).await?.is_empty())
 }
 
-/// Whether the address is that of an active member whom someone uses. One that SCIM only created is merged instead.
+/// Returns whether `email` belongs to another active member whose account is in use. A member that SCIM created but no
+/// one has used is merged instead.
 async fn is_address_of_other_member(tx: &Tx, login: &Login, email: &str) -> Result<bool, Error> {
     for (organization, member, _) in logins::members(tx, login.id).await?.into_iter().filter(|_| !email.is_empty()) {
         let roster = facts::roster(tx, organization).await?;

@@ -1,5 +1,5 @@
-//! One-time addresses that log an owner in. The installation's administrator makes them where no provider works and
-//! passwords are turned off.
+//! One-time login links for owners. The server administrator creates one when no provider works and passwords are
+//! turned off.
 
 use crate::accounts::SignedIn;
 use crate::directory::grants::is_owner;
@@ -9,14 +9,12 @@ use crate::{Error, System, secret};
 use chrono::TimeDelta;
 use governance::event::{Actor, Happening};
 
-/// How long an address can be used.
 const LASTS: TimeDelta = TimeDelta::minutes(30);
 
-/// A new address for the owner with this email address, in the place of older ones. The audit log of each organization that
-/// they own says so, and they are alerted.
+/// Creates a login link for the owner with this email address, replacing older links. Alerts the owner, and records an
+/// event in each organization that they own.
 ///
-/// # Errors
-/// [`Error::Conflict`] where nobody with this address is an active owner.
+/// Fails with [`Error::Conflict`] if no active owner has this address.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, email: &str) -> Result<String, Error> {
     let email = email.trim().to_lowercase();
@@ -42,10 +40,7 @@ pub async fn create(system: &System, email: &str) -> Result<String, Error> {
     Ok(format!("{}/login/link/{secret}", system.base_url()))
 }
 
-/// Whether the address with this secret can be used.
-///
-/// # Errors
-/// [`Error::NotFound`] where it cannot, or no longer.
+/// Fails with [`Error::NotFound`] if the link with this secret is unknown, used or expired.
 #[tracing::instrument(skip_all)]
 pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     let tx = system.store.read().await?;
@@ -53,10 +48,8 @@ pub async fn check(system: &System, secret: &str) -> Result<(), Error> {
     link.map(drop).ok_or_else(gone)
 }
 
-/// Logs in, and uses the address up.
-///
-/// # Errors
-/// [`Error::NotFound`] as [`check`], and for somebody who is no active member any more.
+/// Logs in and consumes the link. Fails with [`Error::NotFound`] if the link is invalid, or the user has no active
+/// membership.
 #[tracing::instrument(skip_all)]
 pub async fn log_in(system: &System, secret: &str) -> Result<SignedIn, Error> {
     let hash = secret::fingerprint(secret);

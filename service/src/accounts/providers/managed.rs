@@ -1,5 +1,5 @@
-//! What providers decide about members. It can't be changed by hand, since the provider would undo that. But anyone can be
-//! deactivated by hand: an emergency can't wait for a provider.
+//! Member fields that a provider controls. They can't be changed manually, because the provider would undo the change.
+//! Manual deactivation is always allowed, because an emergency can't wait for a provider.
 
 use super::groups;
 use crate::store::scim::{Lookup, connections, users};
@@ -11,7 +11,7 @@ use governance::people::{Member, Roster};
 use governance::single_sign_on::Memberships;
 use std::collections::BTreeMap;
 
-/// What providers decide in an organization, each with the provider's name.
+/// The member fields that providers control in an organization, each with the provider's name.
 #[derive(Clone, Debug, Default)]
 pub struct Managed {
     memberships: BTreeMap<MemberId, Vec<(String, Memberships)>>,
@@ -20,20 +20,14 @@ pub struct Managed {
 }
 
 impl Managed {
-    /// That of the caller's organization, for pages.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`].
+    /// Loads the managed fields of all members in the caller's organization, for display.
     pub async fn show(system: &System, caller: &Caller) -> Result<Self, Error> {
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
         Self::of(&tx, system, caller.organization).await
     }
 
-    /// The same for one member. It says nothing about the others.
-    ///
-    /// # Errors
-    /// [`Error::Unauthenticated`], [`Error::NotFound`].
+    /// Loads the managed fields of one member. The result has no data about other members.
     pub async fn show_member(system: &System, caller: &Caller, member: MemberId) -> Result<Self, Error> {
         let tx = system.store.read().await?;
         tx.permissions(caller).await?;
@@ -41,12 +35,11 @@ impl Managed {
         Self::read(&tx, system, caller.organization, Some(member)).await
     }
 
-    /// That of an organization.
     pub(crate) async fn of(tx: &Tx, system: &System, organization: OrganizationId) -> Result<Self, Error> {
         Self::read(tx, system, organization, None).await
     }
 
-    /// What providers decide about `only` one member, or about all.
+    /// Loads the managed fields of one member, or of all members if `only` is `None`.
     async fn read(
         tx: &Tx,
         system: &System,
@@ -79,27 +72,27 @@ impl Managed {
         Ok(managed)
     }
 
-    /// The provider that decides a member's name.
+    /// Returns the provider that controls the member's name.
     pub fn name(&self, member: MemberId) -> Option<&str> {
         self.names.get(&member).map(String::as_str)
     }
 
-    /// The provider that deactivated a member, and that alone can reactivate them.
+    /// Returns the provider that deactivated the member. Only that provider can reactivate them.
     pub fn deactivated(&self, member: MemberId) -> Option<&str> {
         self.deactivated.get(&member).map(String::as_str)
     }
 
-    /// The provider whose groups decide something of a member.
+    /// Returns the provider whose groups control any of the member's teams or org roles.
     pub fn provider(&self, member: MemberId) -> Option<&str> {
         self.decides(member, |_| true)
     }
 
-    /// The provider whose groups decide whether somebody is in a team.
+    /// Returns the provider whose groups control whether the member is in `team`.
     pub fn team(&self, member: MemberId, team: TeamId) -> Option<&str> {
         self.decides(member, |decided| decided.teams.contains(&team))
     }
 
-    /// The provider whose groups decide whether somebody has an org role.
+    /// Returns the provider whose groups control whether the member has `role`.
     pub fn role(&self, member: MemberId, role: OrgRoleId) -> Option<&str> {
         self.decides(member, |decided| decided.roles.contains(&role))
     }
@@ -109,10 +102,7 @@ impl Managed {
         Some(&by.0)
     }
 
-    /// Whether a member can be changed by hand like this.
-    ///
-    /// # Errors
-    /// [`Error::Invalid`] with the fields `name`, `active`, `teams` and `orgRoles`.
+    /// Fails with [`Error::Invalid`] if a manual change to a member touches a field that a provider controls.
     pub(crate) fn allows(&self, before: &Member, after: &Member, roster: &Roster) -> Result<(), Error> {
         let mut errors = FieldErrors::default();
         if let Some(provider) = self.name(before.id).filter(|_| before.name != after.name) {
@@ -134,10 +124,7 @@ impl Managed {
         Ok(errors.or(())?)
     }
 
-    /// Whether these members can be put into a team, or taken out of it, by hand.
-    ///
-    /// # Errors
-    /// [`Error::Invalid`] with the field `members`.
+    /// Fails with [`Error::Invalid`] if a provider controls the team membership of any `moved` member.
     pub(crate) fn allows_in_team<'a>(
         &self,
         team: TeamId,

@@ -1,19 +1,19 @@
-//! Single sign-on: logging in with the account of a provider, such as Okta.
+//! Single sign-on with an identity provider, such as Okta.
 //!
-//! | module | verbs |
+//! | item | purpose |
 //! |---|---|
-//! | [`sign_in()`] | log in, linking the account to a login, or creating one where an organization lets people join |
-//! | [`link()`] | link an account to the login of someone who is logged in |
+//! | [`sign_in()`] | log in, linking the account to a login or creating one if an organization lets people join |
+//! | [`link()`] | link a provider account to the current user's login |
 //! | `duplicates` | keep each person to one member |
-//! | [`rules`] | who can join an organization by themselves, and what the groups of a provider give |
-//! | [`scim`] | a provider adds, changes and deactivates people, and says who is in which group |
-//! | [`Managed`] | what providers decide, so that no one changes it by hand |
-//! | [`linked`] | the provider accounts of a login |
-//! | [`unlink()`] | forget the provider accounts of a person |
-//! | [`login_link`] | a one-time address for owners, where no provider works |
+//! | [`rules`] | configure who can join automatically, and map groups to teams and org roles |
+//! | [`scim`] | provision users and groups from a provider |
+//! | [`ProviderManagedFields`] | block manual changes to fields that a provider controls |
+//! | [`linked`] | list a login's provider accounts |
+//! | [`unlink()`] | unlink a user's provider accounts |
+//! | [`login_link`] | create a one-time login link for an owner when no provider works |
 //!
-//! Which providers there are is a setting of the server. The server talks to them, and checks what they say; here, it is
-//! taken for true. The decisions are in [`governance::single_sign_on`].
+//! Providers are configured on the server. The `server` crate talks to them and verifies their claims, which this
+//! module trusts. The decision logic is in [`governance::single_sign_on`].
 
 pub(crate) mod duplicates;
 mod groups;
@@ -37,52 +37,50 @@ use governance::Timestamp;
 use governance::ids::LoginId;
 use std::net::IpAddr;
 
-/// A provider, as far as verbs know it.
+/// The settings of an identity provider that the service layer needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Provider {
-    /// As people read it: "Okta".
+    /// The display name, such as "Okta".
     pub name: String,
-    /// The address by which it is known. It stays when the name changes.
+    /// The issuer URL, which identifies the provider even if its name changes.
     pub issuer: String,
-    /// The domains, in lower case, of the email addresses that can log in with it. Any can, if there are none.
+    /// The lowercase email domains that can log in. If empty, any domain can.
     pub domains: Vec<String>,
-    /// Whether it says in which groups people are when they log in.
+    /// Whether the provider sends a user's groups at login.
     pub sends_groups: bool,
 }
 
 impl Provider {
-    /// What stands for it in addresses: "okta".
+    /// Returns the slug used in URLs, such as "okta".
     pub fn key(&self) -> String {
         slug::slugify(&self.name)
     }
 
-    /// The domain of an email address, if people from there can't log in with it.
+    /// Returns the domain of `email` if this provider doesn't allow it.
     fn refused_domain<'a>(&self, email: &'a str) -> Option<&'a str> {
         let domain = email.rsplit('@').next().unwrap_or_default();
         (!self.domains.is_empty() && !self.domains.iter().any(|allowed| allowed == domain)).then_some(domain)
     }
 }
 
-/// The account that a login has at a provider, if it has one.
+/// A provider, and the login's linked account there, if any.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Linked {
     /// The provider's name.
     pub provider: String,
-    /// What stands for it in addresses.
+    /// The provider's slug in URLs.
     pub key: String,
-    /// The address there, which is empty unless the provider verified one, and when the account was last used here.
+    /// The account's email address (empty unless the provider verified one), and the time of its last login here.
     pub account: Option<(String, Timestamp)>,
 }
 
-/// Counts the start of a login with a provider, from a network address.
-///
-/// # Errors
-/// [`Error::TooMany`] attempts.
+/// Counts the start of a single sign-on login toward the IP address's rate limit. Fails with [`Error::TooMany`] above
+/// the limit.
 pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
     system.attempts().at_provider(address)
 }
 
-/// Every provider, with the account that a login has there.
+/// Lists all providers, each with the login's linked account, if any.
 #[tracing::instrument(skip_all)]
 pub async fn linked(system: &System, login: LoginId) -> Result<Vec<Linked>, Error> {
     if system.providers().is_empty() {
@@ -100,7 +98,7 @@ pub async fn linked(system: &System, login: LoginId) -> Result<Vec<Linked>, Erro
     Ok(system.providers().iter().map(of).collect())
 }
 
-/// Whether a login has a password that works here.
+/// Returns whether password login is turned on and the login has a password.
 #[tracing::instrument(skip_all)]
 pub async fn has_password(system: &System, login: LoginId) -> Result<bool, Error> {
     let login = logins::find(&system.store.read().await?, login).await?;

@@ -1,7 +1,8 @@
-//! What an organization chooses for single sign-on: who can join by themselves, and what the groups of providers give.
+//! An organization's single sign-on rules: who can join automatically, and which teams and org roles a provider's
+//! groups grant.
 //!
-//! A change counts at once for everyone whose groups are known, from their last login or by SCIM. So the caller
-//! first confirms whom it moves, and what that makes impossible.
+//! A change applies immediately to every member whose groups are known from their last login or from SCIM. So the
+//! caller must first confirm its impact: the affected members, and the approvals that become impossible.
 
 use super::groups::{self, MemberSync};
 use super::{Provider, scim};
@@ -23,10 +24,7 @@ use governance::wire::single_sign_on::{
 use governance::{FieldErrors, Permission, names};
 use std::collections::BTreeMap;
 
-/// The providers, and what the organization chose.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the providers and the organization's rules.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<SignOnView, Error> {
     let tx = system.store.read().await?;
@@ -36,11 +34,10 @@ pub async fn show(system: &System, caller: &Caller) -> Result<SignOnView, Error>
     Ok(view(system, &providers::rules(&tx, caller.organization).await?.present(&roster), connected, &roster))
 }
 
-/// Replaces all rules, and gives everyone whose groups are known the teams and org roles that follow.
+/// Replaces all rules, and updates the teams and org roles of every member whose groups are known. The caller needs
+/// every permission that a newly granted org role has.
 ///
-/// # Errors
-/// A missing permission, also one that an org role would give; [`Error::Invalid`] with the fields of [`SignOnBody`];
-/// [`Error::Unconfirmed`] with whom it moves and what that makes impossible.
+/// Fails with [`Error::Unconfirmed`], which holds the impact, unless `confirmed` is the digest of that impact.
 #[tracing::instrument(skip_all)]
 pub async fn save(
     system: &System,
@@ -51,10 +48,7 @@ pub async fn save(
     edit(system, caller, confirmed, |_| body.clone()).await
 }
 
-/// The same for a change of what is there: `change` gets the present rules and gives the new ones.
-///
-/// # Errors
-/// As [`save`].
+/// Edits the rules like [`save`]. `change` receives the current rules and returns the new ones.
 #[tracing::instrument(skip_all)]
 pub async fn edit(
     system: &System,
@@ -111,14 +105,15 @@ pub async fn edit(
     Ok(view(system, &after, connected, &roster))
 }
 
-/// The org roles in rules that are new.
+/// Returns the org roles granted by rules that are in `after` but not in `before`.
 fn given(after: &SignOnRules, before: &SignOnRules) -> Vec<OrgRoleId> {
     let joining = after.joining.iter().filter(|rule| !before.joining.contains(rule)).map(|rule| rule.role);
     let groups = after.groups.iter().filter(|rule| !before.groups.contains(rule)).flat_map(|rule| &rule.roles);
     joining.chain(groups.copied()).collect()
 }
 
-/// The rules as the body wants them. Those of a provider that the server no longer has, or that no longer sends groups, can stay.
+/// Validates the body and converts it to rules. Existing rules can stay even if their provider was removed or no longer
+/// sends groups.
 fn checked(
     system: &System,
     body: &SignOnBody,
@@ -136,7 +131,7 @@ fn checked(
         let people = joiners(&mut errors, &at, wanted);
         let Some(((issuer, role), people)) = issuer.zip(role).zip(people) else { continue };
         if matches!(people, Joiners::Group(_)) {
-            // Only the groups of a login let people join. By SCIM, they join without a rule.
+            // Joining rules use only the groups sent at login. SCIM users join without a rule.
             check_groups(&mut errors, &at, system.provider(&issuer), &[]);
         }
         if rules.joining.iter().any(|rule| rule.issuer == issuer && rule.people == people) {
@@ -168,7 +163,8 @@ fn checked(
     Ok(errors.or(rules)?)
 }
 
-/// The issuer of the provider that a text names: the only one, where it names none. The issuers that are `kept` count, too.
+/// Resolves a provider's name or issuer to its issuer. Defaults to the only provider if `text` is empty. Also accepts
+/// any of `stored_issuers`.
 pub(super) fn issuer_named<'a>(
     errors: &mut FieldErrors,
     field: &str,
@@ -198,8 +194,8 @@ pub(super) fn issuer_named<'a>(
     found
 }
 
-/// An org role that rules can give. Owners are made by hand, so that a mistake at a provider never leaves an organization
-/// without one, or with another one.
+/// Resolves an org role that rules can grant. The owner role is refused, so that a mistake at a provider can never add
+/// an owner or remove the last one.
 pub(super) fn role_named(errors: &mut FieldErrors, field: &str, text: &str, roster: &Roster) -> Option<OrgRoleId> {
     if text.trim().is_empty() {
         errors.add(field, t!(errors.required));
@@ -213,7 +209,7 @@ pub(super) fn role_named(errors: &mut FieldErrors, field: &str, text: &str, rost
     None
 }
 
-/// Whom a joining rule is for.
+/// Parses the email domain or group that a joining rule applies to.
 fn joiners(errors: &mut FieldErrors, at: &str, wanted: &JoiningBody) -> Option<Joiners> {
     let given =
         |text: &Option<String>| text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
@@ -233,7 +229,8 @@ fn joiners(errors: &mut FieldErrors, at: &str, wanted: &JoiningBody) -> Option<J
     }
 }
 
-/// Whether a provider says in which groups people are. Before SCIM sends any, no one could be shown what a rule does.
+/// Returns whether a provider reports groups, at login or through SCIM. Until SCIM has sent a group, a rule's impact
+/// can't be previewed.
 fn sends_groups(provider: &Provider, connected: &[ScimView]) -> bool {
     provider.sends_groups || connected.iter().any(|scim| scim.provider == provider.name && !scim.groups.is_empty())
 }
@@ -245,12 +242,12 @@ fn check_groups(errors: &mut FieldErrors, at: &str, provider: Option<&Provider>,
     }
 }
 
-/// The provider's name, or its issuer where the server no longer has it.
+/// Returns the provider's name, or its issuer if the provider is no longer configured.
 pub(super) fn name_of<'a>(system: &'a System, issuer: &'a str) -> &'a str {
     system.provider(issuer).map_or(issuer, |provider| &provider.name)
 }
 
-/// The present rules as somebody would write them.
+/// Converts the rules to a request body.
 fn body(rules: &SignOnRules) -> SignOnBody {
     let joining = rules.joining.iter().map(|rule| {
         let (domain, group) = parts(&rule.people);
@@ -292,7 +289,7 @@ fn view(system: &System, rules: &SignOnRules, scim: Vec<ScimView>, roster: &Rost
     SignOnView { providers: providers.collect(), joining: joining.collect(), groups: groups.collect(), scim }
 }
 
-/// What there is to tell of a change.
+/// Describes the added and removed rules, for the audit log.
 fn told(system: &System, before: &SignOnRules, after: &SignOnRules, roster: &Roster) -> Vec<String> {
     let joining = |rule: &JoiningRule| {
         let (provider, role) = (name_of(system, &rule.issuer), roster.role_name(rule.role));

@@ -1,10 +1,12 @@
-//! Logging in with the account of a provider.
+//! Logs in with a provider account.
 //!
-//! An account is linked to a login once, and known by its subject from then on. Here it's linked by an address that the provider
-//! has verified. The login's holder must have verified the address, too, or be logged in: else someone could make a login for an
-//! address that isn't theirs, and wait for its owner. Where there is no login, one is created if an organization lets the person
-//! join, or if they have an invitation. Each time, the person's groups decide anew. All of it is one transaction, so a refused
-//! login leaves nothing behind but the new address of a known account.
+//! An account is linked to a login once, by an email address that the provider has verified, and is identified by its
+//! subject from then on. The login's holder must also have verified the address, or be logged in. Otherwise an attacker
+//! could create a login for someone else's address and wait for its owner.
+//!
+//! If no login exists, one is created if the user has an invitation or an organization lets them join. Group rules are
+//! applied again at every login. Everything runs in one transaction, so a refused login stores nothing except the new
+//! address of a known account.
 
 use super::groups::MemberSync;
 use super::{Provider, duplicates, scim};
@@ -22,26 +24,26 @@ use governance::single_sign_on::Described;
 use governance::{FieldErrors, Timestamp};
 use std::collections::BTreeSet;
 
-/// What a provider says of a person who logged in there. Its signature was checked.
+/// A provider's claims about a user who logged in there. The signature has already been verified.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Identity {
-    /// The provider.
+    /// The provider's issuer URL.
     pub issuer: String,
-    /// What it calls the account.
+    /// The provider's id for the account.
     pub subject: String,
     pub email: String,
-    /// Whether the address is known to be theirs.
+    /// Whether the email address is verified.
     pub is_verified: bool,
     pub name: String,
-    /// `None` where the provider sends none.
+    /// The user's groups, or `None` if the provider doesn't send groups.
     pub groups: Option<BTreeSet<String>>,
 }
 
 impl Identity {
-    /// Returns the provider, and the identity with an address that is verified or empty. An unverified one proves nothing.
+    /// Returns the provider, and a copy of the identity whose address is either verified or empty. An unverified
+    /// address proves nothing.
     ///
-    /// # Errors
-    /// [`Error::NotFound`] for an unknown provider, [`Error::Conflict`] for an address outside its domains.
+    /// Fails with [`Error::Conflict`] if the address is outside the provider's domains.
     pub(super) fn checked<'a>(&self, system: &'a System) -> Result<(&'a Provider, Self), Error> {
         let provider = system.provider(&self.issuer).ok_or(Error::NotFound(t!(errors.provider)))?;
         let email = Some(self.email.trim().to_lowercase()).filter(|email| input::is_email(email));
@@ -57,14 +59,14 @@ impl Identity {
     }
 }
 
-/// Logs in. With the secret of an invitation, the person joins its organization and enters it; otherwise they enter their
-/// first one by name. `holder` is the login that is logged in already in the same browser, if one is. Then an unknown account
-/// must have its address.
+/// Logs in. With an `invitation` secret, the user joins and enters that organization. Otherwise they enter their first
+/// organization by name. `holder` is the login that is already signed in to the same browser, if any. An unknown
+/// account must then have that login's address.
 ///
-/// # Errors
-/// [`Error::NotFound`] for an unknown provider or invitation; [`Error::Conflict`], in words, where the address of an unknown
-/// account isn't verified, where it isn't allowed, where it belongs to another account there or perhaps to another login here,
-/// and where no organization has the person.
+/// Fails with a user-facing [`Error::Conflict`] if the user belongs to no organization, or if the address:
+/// - isn't verified, and the account is unknown
+/// - isn't in an allowed domain
+/// - belongs to another account at the provider, or possibly to another login here
 #[tracing::instrument(skip_all)]
 pub async fn sign_in(
     system: &System,
@@ -91,27 +93,27 @@ pub async fn sign_in(
         None => None,
     };
     let first = Box::pin(update_memberships(&tx, system, provider, &identity, &login, change)).await?;
-    // A new address can show that this member is a duplicate. That holds even though they can't log in now.
+    // A new address can reveal that this member is a duplicate. Commit that even though the login is refused.
     if first.is_ok() || change == LinkChange::NewAddress {
         tx.commit().await?;
     }
     Ok(SignedIn { login: login.id, organization: entered.unwrap_or(first.map_err(Error::Conflict)?) })
 }
 
-/// The change that a login with a provider brought to its link.
+/// The effect of a single sign-on login on the link between a provider account and a login.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LinkChange {
     None,
     NewAddress,
-    /// The account is linked to a login that existed before.
+    /// The account was linked to an existing login.
     Linked {
-        /// The login that had the account until now.
+        /// The login that the account was previously linked to.
         taken_from: Option<LoginId>,
     },
 }
 
-/// Locks the organizations that a login with this provider can change, in the order of their ids, and returns them. Call it before
-/// the first write, as all writers lock organizations first.
+/// Locks the organizations that a login with this provider can change, in id order, and returns them. Call this before
+/// the first write, because all writers lock organizations first.
 pub(super) async fn lock_organizations(
     tx: &Tx,
     provider: &Provider,
@@ -129,8 +131,8 @@ pub(super) async fn lock_organizations(
     Ok(concerned)
 }
 
-/// Applies what the provider said to the login's members. Returns their first organization by name, or why they are an active
-/// member of none.
+/// Applies the provider's claims to the login's memberships. Returns the user's first organization by name, or a
+/// message that explains why they have no active membership.
 pub(super) async fn update_memberships(
     tx: &Tx,
     system: &System,
@@ -185,7 +187,7 @@ async fn why_no_member(
     Ok(if is_known { t!(single_sign_on.not_active, email) } else { t!(single_sign_on.not_invited, email) })
 }
 
-/// Returns the login of an account that is linked, and stores what the provider says of it now.
+/// Returns the login of an already linked account, and stores the provider's latest claims.
 async fn known_login(
     tx: &Tx,
     system: &System,
@@ -200,11 +202,11 @@ async fn known_login(
     let change = if link.email == known.email { LinkChange::None } else { LinkChange::NewAddress };
     lock_organizations(tx, provider, known.login, change).await?;
     providers::used(tx, &link).await?;
-    let login = logins::find(tx, known.login).await?.ok_or_else(|| Error::internal("a link without a login"))?;
+    let login = logins::find(tx, known.login).await?.ok_or_else(|| Error::internal("failed to find the login of a provider link"))?;
     Ok((login, change))
 }
 
-/// Links an unknown account to the login with its verified address, or to a new one.
+/// Links an unknown account to the login with its verified address, or to a new login.
 async fn login_by_address(
     tx: &Tx,
     system: &System,
@@ -234,7 +236,7 @@ async fn login_by_address(
             (login, LinkChange::None)
         }
     };
-    // Both are most likely the same person, who would be two members afterwards.
+    // Both logins most likely belong to the same person, who would end up as two members.
     if let Some(holder) = holder.filter(|holder| *holder != login.id) {
         let own = logins::find(tx, holder).await?.ok_or(Error::Unauthenticated)?.email;
         return Err(Error::Conflict(t!(single_sign_on.logged_in_as_other, own, email)));
@@ -243,17 +245,15 @@ async fn login_by_address(
         return Err(Error::Conflict(t!(single_sign_on.other_account_linked, provider = provider.name, email)));
     }
     providers::link(tx, &identity.link_to(login.id, now)).await?;
-    // The provider vouches for it.
+    // The provider has verified the address.
     logins::verify(tx, login.id, now).await?;
     Ok((login, change))
 }
 
-/// Gives a login to the owner of its address, who never showed that it's theirs. Whoever has its password could be somebody else,
-/// so that must not work, nor their second factors and linked accounts, and what they have open ends: sessions, and links with which they could
-/// choose a password.
+/// Hands an unverified login over to the real owner of its address. Someone else might have created the login, so this
+/// removes its password, second factors, linked accounts, sessions and one-time links.
 ///
-/// # Errors
-/// [`Error::Conflict`] where the password works.
+/// Fails with [`Error::Conflict`] if the login has a usable password.
 async fn claim(tx: &Tx, system: &System, provider: &Provider, login: &Login) -> Result<(), Error> {
     if password::works(system, login) {
         let (email, name) = (&login.email, &provider.name);
@@ -267,14 +267,14 @@ async fn claim(tx: &Tx, system: &System, provider: &Provider, login: &Login) -> 
     sessions::delete_of(tx, login.id, None).await
 }
 
-/// The person's name, or what stands before the `@` where the provider sends none that can be one here.
+/// Returns the user's name, or the part of the address before the `@` if the provider sent no valid name.
 fn name_of(identity: &Identity) -> String {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &identity.name);
     if errors.is_empty() { name } else { identity.email.split('@').next().unwrap_or_default().to_owned() }
 }
 
-/// Lets the person join the organization if they can, and gives them the teams and org roles of their groups.
+/// Adds the user to the organization if a rule allows it, and syncs the teams and org roles that their groups grant.
 async fn bring_up_to_date(
     sync: MemberSync<'_>,
     identity: &Identity,

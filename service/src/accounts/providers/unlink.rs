@@ -1,14 +1,13 @@
-//! Forgetting the provider accounts of a person, so that they can log in with new ones.
+//! Unlinks a user's provider accounts, so that they can log in with new ones.
 
 use crate::store::{events, logins, providers};
 use crate::{Error, System};
 use governance::event::{Actor, Happening};
 
-/// Unlinks the provider accounts from the login with this email address. Its next login with a provider links one anew. The
-/// audit log of each organization that the person is in says so, and they are alerted.
+/// Unlinks all provider accounts from the login with this email address. The next single sign-on login links an account
+/// again. Alerts the user, and records an event in each of their organizations.
 ///
-/// # Errors
-/// [`Error::Conflict`] where none is linked.
+/// Fails with [`Error::Conflict`] if no account is linked.
 #[tracing::instrument(skip_all)]
 pub async fn unlink(system: &System, email: &str) -> Result<(), Error> {
     let email = email.trim().to_lowercase();

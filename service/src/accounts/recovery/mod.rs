@@ -1,12 +1,12 @@
-//! A new password without the old one, by a one-time link.
+//! Password reset through a one-time link.
 //!
-//! | file | whose link |
+//! | file | purpose |
 //! |---|---|
-//! | `request.rs` | mailed to whoever forgot the password |
-//! | `pass_on.rs` | made for someone by an administrator, who passes it on |
-//! | `reset.rs` | what every link leads to |
+//! | `request.rs` | email a link to a user who forgot their password |
+//! | `admin_link.rs` | create a link that an administrator gives to the user |
+//! | `reset.rs` | set the new password, with either kind of link |
 //!
-//! Nobody but the person who opens the link learns the password.
+//! Only the person who opens the link knows the new password.
 
 mod pass_on;
 mod request;
@@ -20,10 +20,9 @@ pub use reset::{reset, show};
 use crate::System;
 use chrono::TimeDelta;
 
-/// How long a link works that is mailed.
 const MAILED_LASTS: TimeDelta = TimeDelta::hours(1);
 
-/// How long a link works that someone passes on: its reader may be away.
+/// Lifetime of a link from an administrator. It's longer, because the recipient might be away.
 const PASSED_ON_LASTS: TimeDelta = TimeDelta::hours(24);
 
 fn url(system: &System, secret: &str) -> String {

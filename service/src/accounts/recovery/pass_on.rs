@@ -1,7 +1,7 @@
-//! A link that an administrator makes and passes on.
+//! Password reset links that an administrator creates and gives to a user.
 //!
-//! Whoever has the link can log in as the other person, so nobody gets one for more than they could do themselves. The person is
-//! alerted, and the audit log tells of it.
+//! Anyone with the link can log in as that user, so no one can create a link for a user with more permissions than
+//! their own. The user gets an alert, and the audit log records the link.
 
 use super::{PASSED_ON_LASTS, provider_of, url};
 use crate::accounts::password;
@@ -16,12 +16,11 @@ use governance::ids::{LoginId, MemberId, OrganizationId};
 use governance::people::Roster;
 use governance::wire::accounts::PasswordLink;
 
-/// Makes a link with which a member chooses a new password.
+/// Creates a password reset link for a member. The caller needs every permission that the member has, and only owners
+/// can create a link for an owner. API tokens can't call this.
 ///
-/// # Errors
-/// [`Error::TokenForbidden`], a missing permission, also one that the member has, [`Error::OwnersOnly`] for an owner,
-/// [`Error::NotFound`]; [`Error::Conflict`] for oneself, for someone deactivated, where the login belongs to another
-/// organization, too, for someone who has a provider and no password, and where passwords are turned off.
+/// Fails with [`Error::Conflict`] if passwords are turned off, or if the member is the caller, is deactivated, also
+/// belongs to another organization, or has a provider and no password.
 #[tracing::instrument(skip_all)]
 pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<PasswordLink, Error> {
     caller.in_person(t!(errors.create_password_links))?;
@@ -41,10 +40,10 @@ pub async fn link_for(system: &System, caller: &Caller, id: MemberId) -> Result<
     Ok(link)
 }
 
-/// Makes a link for the login with this address, on behalf of the server's administrator. Every organization of theirs is told.
+/// Creates a password reset link for the login with this address, as the server administrator. Records an event in each
+/// of the login's organizations.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Conflict`] where passwords are turned off.
+/// Fails with [`Error::Conflict`] if passwords are turned off.
 #[tracing::instrument(skip_all)]
 pub async fn link_by_administrator(system: &System, email: &str) -> Result<PasswordLink, Error> {
     password::allowed(system)?;
@@ -59,7 +58,7 @@ pub async fn link_by_administrator(system: &System, email: &str) -> Result<Passw
     Ok(link)
 }
 
-/// Whether a member who made a link for a login could still make it.
+/// Returns whether the member who created a link for `login` is still allowed to create it.
 pub(super) async fn stands(tx: &Tx, system: &System, by: MemberId, login: &Login) -> Result<bool, Error> {
     let members = logins::members(tx, login.id).await?;
     let [(organization, member, _)] = members[..] else { return Ok(false) };
@@ -74,10 +73,8 @@ pub(super) async fn stands(tx: &Tx, system: &System, by: MemberId, login: &Login
     }
 }
 
-/// Whether a member can have a link for another one. What the login is elsewhere is no business of this organization.
-///
-/// # Errors
-/// As [`link_for`].
+/// Checks that `creator` can create a link for `recipient`, as described on [`link_for`]. A login that is shared with
+/// another organization is refused, because this organization has no authority there.
 async fn permitted(
     tx: &Tx,
     system: &System,

@@ -1,7 +1,7 @@
-//! Asking for a link by email.
+//! Requests a password reset link by email.
 //!
-//! The request only puts a mail on its way. Whether the address has an account is looked up when the mail is written, so
-//! neither the answer nor its time tells.
+//! The request only queues an email. The account is looked up when the email is composed, so neither the response nor
+//! its timing reveals whether the account exists.
 
 use super::{MAILED_LASTS, url};
 use crate::accounts::password;
@@ -14,11 +14,9 @@ use governance::FieldErrors;
 use messages::mail::AccountNews;
 use std::net::IpAddr;
 
-/// Mails a link to this address, if an active member has it.
+/// Emails a password reset link to this address, if it belongs to an active member.
 ///
-/// # Errors
-/// [`Error::Conflict`] where no mail server is configured or passwords are turned off, [`Error::Invalid`] with the field `email`,
-/// [`Error::TooMany`].
+/// Fails with [`Error::Conflict`] if no mail server is configured or passwords are turned off.
 #[tracing::instrument(skip_all)]
 pub async fn request(system: &System, email: &str, from: IpAddr) -> Result<(), Error> {
     password::allowed(system)?;
@@ -35,8 +33,8 @@ pub async fn request(system: &System, email: &str, from: IpAddr) -> Result<(), E
     tx.commit().await
 }
 
-/// The login with an address, and what it is mailed: a new link, or that it has no password. `None` where no active member has the
-/// address.
+/// Returns the login with this address and the content of its email: a new link, or a notice that the login has no
+/// password. Returns `None` if no active member has the address.
 pub(in crate::accounts) async fn mailed_link(
     tx: &Tx,
     system: &System,
@@ -56,8 +54,8 @@ pub(in crate::accounts) async fn mailed_link(
     Ok(Some((login, AccountNews::PasswordReset { url })))
 }
 
-/// The provider with which someone logs in who has no password. A first one by email would lead around the provider, and so would
-/// a passkey alone.
+/// Returns the name of the provider that a user without a password must log in with. Setting a first password by email,
+/// or logging in with only a passkey, would bypass that provider.
 pub(in crate::accounts) async fn provider_of(tx: &Tx, system: &System, login: &Login) -> Result<Option<String>, Error> {
     if login.has_password() {
         return Ok(None);

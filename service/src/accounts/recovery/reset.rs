@@ -1,4 +1,4 @@
-//! Choosing a new password.
+//! Sets a new password through a reset link.
 
 use super::pass_on;
 use crate::accounts::password;
@@ -10,21 +10,17 @@ use crate::{Error, System, secret};
 use governance::FieldErrors;
 use secrecy::SecretString;
 
-/// The email address of the login whose password a link resets.
-///
-/// # Errors
-/// [`Error::NotFound`] where the link doesn't work, or no longer.
+/// Returns the email address of the login that a reset link is for. Fails with [`Error::NotFound`] if the link is
+/// unknown or no longer valid.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, secret: &str) -> Result<String, Error> {
     Ok(standing(&system.store.read().await?, system, secret).await?.1.email)
 }
 
-/// Sets a new password, and ends every session and every other link of the login. It signs nobody in: whatever else the login
-/// page asks for counts as before.
+/// Sets a new password, ends all of the login's sessions and invalidates its one-time links. Doesn't log the user in,
+/// so the login page's other checks still apply.
 ///
-/// # Errors
-/// [`Error::NotFound`] as [`show`]; [`Error::Invalid`] with the field `password`; [`Error::Conflict`] where the password was
-/// changed at the same time, and where passwords are turned off.
+/// Fails with [`Error::Conflict`] if the password was changed concurrently or passwords are turned off.
 #[tracing::instrument(skip_all)]
 pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Result<(), Error> {
     password::allowed(system)?;
@@ -49,7 +45,7 @@ pub async fn reset(system: &System, secret: &str, password: &SecretString) -> Re
     tx.commit().await
 }
 
-/// The link with this secret and its login, if it still works.
+/// Returns the link with this secret and its login, if the link is still valid.
 async fn standing(tx: &Tx, system: &System, secret: &str) -> Result<(Link, Login), Error> {
     let gone = || Error::NotFound(t!(errors.password_link));
     let hash = secret::fingerprint(secret);

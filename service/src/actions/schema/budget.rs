@@ -1,5 +1,5 @@
-//! The limits of one run of the validator. The library has none and can't be interrupted, so each access to the payload is
-//! charged here, and the thread unwinds when a limit is reached.
+//! Resource limits for one validator run. The validator library has no limits and can't be interrupted, so each access
+//! to the payload is charged to a budget, and the thread unwinds when the budget runs out.
 
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -9,17 +9,18 @@ use std::time::{Duration, Instant};
 const BASE_STEPS: u64 = 1_000_000;
 const STEPS_PER_PAYLOAD_BYTE: u64 = 20;
 
-/// The limit for steps that take long, such as matching a pattern.
+/// Wall-clock limit, which covers slow steps such as pattern matching.
 const TIMEOUT: Duration = Duration::from_secs(10);
 const STEPS_BETWEEN_CLOCK_READS: u64 = 4096;
 
-/// Matching a text costs up to its length times the size of the pattern, and can't be interrupted.
+/// Limit for a single pattern match, which can't be interrupted. The worst-case cost is the text length times the
+/// pattern size.
 const MAX_MATCH_COST: u64 = 200_000_000;
 
-/// How many bytes of a text count as one step.
+/// Number of bytes of text that count as one step.
 pub(super) const BYTES_PER_STEP: u64 = 64;
 
-/// The memory for errors. Each can hold keys of the payload and a part of the schema, besides its paths.
+/// Memory limit for validation errors. Besides its paths, each error can hold payload keys and part of the schema.
 const MAX_ERROR_BYTES: u64 = 16 * 1024 * 1024;
 const ERROR_OVERHEAD_BYTES: u64 = 8 * 1024;
 
@@ -36,7 +37,7 @@ pub(super) struct Budget {
     stack_start: usize,
 }
 
-/// A limit was reached.
+/// The error and unwind payload for a run that exceeded its budget.
 #[derive(Debug)]
 pub(super) struct OverBudget;
 
@@ -56,7 +57,7 @@ impl Budget {
         }
     }
 
-    /// Runs `work` with all steps of this budget. Several runs share the deadline.
+    /// Runs `work` with this budget's full step count. All runs share the same deadline.
     pub(super) fn run<T>(self, work: impl FnOnce() -> T) -> Result<T, OverBudget> {
         BUDGET.set(Some(self));
         let result = catch_unwind(AssertUnwindSafe(work));
@@ -70,7 +71,7 @@ fn stack_position() -> usize {
     std::ptr::from_ref(std::hint::black_box(&marker)).addr()
 }
 
-/// Unwinds to [`Budget::run`]. Unlike `panic!`, it logs nothing.
+/// Unwinds to [`Budget::run`]. Unlike `panic!`, this logs nothing.
 fn stop() -> ! {
     resume_unwind(Box::new(OverBudget))
 }
@@ -87,8 +88,8 @@ pub(super) fn charge(steps: u64) {
     BUDGET.set(Some(Budget { steps: left, ..budget }));
 }
 
-/// Charges for a text that the schema's largest pattern may be matched against. Most matches cost far less than they could, so
-/// the worst case only limits a single one, and the deadline their sum.
+/// Charges for a text that might be matched against the schema's largest pattern. Most matches cost far less than the
+/// worst case, so the worst case limits only a single match, and the deadline limits the total.
 pub(super) fn charge_text(text: &str) {
     let Some(budget) = BUDGET.get() else { return };
     let worst_cost = budget.pattern_size.saturating_mul(text.len() as u64);

@@ -1,4 +1,4 @@
-//! Checking a payload against a schema.
+//! Validates a payload against a schema.
 
 use super::budget::{Budget, OverBudget};
 use super::compile::{CompiledSchema, MAX_MESSAGE_CHARS, compile, path};
@@ -10,11 +10,10 @@ use jsonschema::json::JsonText;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// How many faults of a payload are named.
 const MAX_FAULTS: usize = 5;
 
 pub(super) fn check(text: &str, payload: Option<&Payload>) -> Result<(), FieldErrors> {
-    // An earlier release may have accepted a schema that this one doesn't.
+    // An earlier release might have accepted a schema that no longer compiles.
     let schema = compile(text).map_err(|fault| FieldErrors::one("payload", t!(actions.schema_broken, fault)))?;
     let validate = |field, json| validate(&schema, text.len(), field, json);
     match payload {
@@ -56,7 +55,8 @@ fn validate(schema: &CompiledSchema, schema_bytes: usize, field: &str, json: &Ex
     Err(FieldErrors::one(field, t!(actions.payload_mismatch)))
 }
 
-/// The validator compares doubles. A number that only rounds to one of the schema could pass an `enum` or a limit wrongly.
+/// Rejects a payload number that equals a number in the schema only after rounding. The validator compares doubles, so
+/// such a number could wrongly pass an `enum` or a limit.
 fn check_rounding(schema: &Value, field: &str, json: &ExactJson) -> Result<(), FieldErrors> {
     let mut compared = BTreeSet::new();
     collect_numbers(schema, &mut compared);

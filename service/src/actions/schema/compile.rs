@@ -1,4 +1,4 @@
-//! From the text of a schema to its validator, or to the place and kind of its mistake.
+//! Compiles a schema into a validator, or describes where and why the schema is invalid.
 
 use super::metered::MeteredJson;
 use super::patterns;
@@ -11,10 +11,10 @@ use serde_json::Value;
 
 pub(super) const MAX_MESSAGE_CHARS: usize = 300;
 
-/// How often a pattern can backtrack on one text.
+/// Backtracking limit for matching one pattern against one text.
 const MAX_BACKTRACKS: usize = 10_000;
 
-/// The memory of all patterns of a schema together. A few characters can ask for megabytes.
+/// Memory limit for all of a schema's patterns together. A short pattern can compile to megabytes.
 const MAX_PATTERN_BYTES: usize = 20_000_000;
 
 pub(super) struct CompiledSchema {
@@ -24,7 +24,7 @@ pub(super) struct CompiledSchema {
     pub pattern_size: u64,
 }
 
-/// Never fetches another schema: the library is built without that.
+/// Compiles a schema. Never fetches external schemas, because the library is built without that feature.
 pub(super) fn compile(text: &str) -> Result<CompiledSchema, String> {
     let json: Value = serde_json::from_str(text).map_err(|error| one_line(&error.to_string(), MAX_MESSAGE_CHARS))?;
     if multiplies_work(&json) {
@@ -41,7 +41,7 @@ pub(super) fn compile(text: &str) -> Result<CompiledSchema, String> {
     Ok(CompiledSchema { json, validator, pattern_size })
 }
 
-/// The path of an error's value, such as `.replicas[2].name`.
+/// Returns the path of the value that caused an error, such as `.replicas[2].name`.
 pub(super) fn path(error: &ValidationError) -> String {
     let step = |step: LocationSegment| match step {
         LocationSegment::Property(name) => format!(".{name}"),
@@ -51,7 +51,8 @@ pub(super) fn path(error: &ValidationError) -> String {
 }
 
 fn describe(error: &ValidationError) -> String {
-    // The meta-schemas offer alternatives that the user never wrote. The one that got furthest has the mistake.
+    // The meta-schemas use `anyOf` alternatives that the user never wrote. The error with the deepest path is the real
+    // one.
     if let ValidationErrorKind::AnyOf { context } = error.kind()
         && let Some(furthest) =
             context.iter().flatten().rev().max_by_key(|error| error.instance_path().segments().count())

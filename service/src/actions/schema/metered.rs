@@ -1,4 +1,5 @@
-//! The payload as the validator sees it: its text, read in place, with each access charged to the [budget](super::budget).
+//! Gives the validator access to the payload's JSON text in place, and charges each access to the
+//! [budget](super::budget).
 
 use super::budget::{BYTES_PER_STEP, charge, charge_error, charge_text};
 use jsonschema::JsonType;
@@ -11,7 +12,7 @@ use std::hash::{BuildHasher, RandomState};
 
 pub(super) struct MeteredJson;
 
-/// A value, object or array of [`JsonText`].
+/// A [`JsonText`] value, object or array whose accesses are charged to the budget.
 #[derive(Clone, Copy)]
 pub(super) struct Metered<T>(pub T);
 
@@ -82,7 +83,7 @@ impl<'a> Node<'a, MeteredJson> for MeteredNode<'a> {
     }
 
     fn equals_value(&self, expected: &Value) -> bool {
-        // Comparing a text can take as long as measuring it.
+        // Comparing a string can take as long as measuring it, so charge for its length.
         self.string_length();
         self.0.equals_value(expected)
     }
@@ -91,7 +92,8 @@ impl<'a> Node<'a, MeteredJson> for MeteredNode<'a> {
         self.step().to_value()
     }
 
-    /// Called once for each error. Errors never show the value, which can be a secret, so they get no copy of it.
+    /// Charges for one error, because the validator calls this once per error. Returns null, because the value can be a
+    /// secret and errors never show it.
     fn lazy_value(&self) -> LazyInstance<'a> {
         charge_error();
         LazyInstance::Ready(Cow::Owned(Value::Null))
@@ -137,7 +139,8 @@ impl<'a> Array<'a, MeteredJson> for MeteredArray<'a> {
         Box::new(self.0.elements().inspect(|_| charge(1)).map(Metered))
     }
 
-    /// Compares keyed hashes of 128 bits. The library would build all items in memory, at up to 100 times their size.
+    /// Checks uniqueness by comparing 128-bit keyed hashes. The library would build all items in memory, at up to 100
+    /// times their size.
     fn is_unique(&self) -> bool {
         let keys = [RandomState::new(), RandomState::new()];
         let mut seen = HashSet::new();
@@ -145,7 +148,7 @@ impl<'a> Array<'a, MeteredJson> for MeteredArray<'a> {
     }
 }
 
-/// Equal JSON values have equal hashes: `1` and `1.0`, and objects with their keys in any order.
+/// Hashes a JSON value so that equal values match, such as `1` and `1.0`, or objects with keys in a different order.
 fn hash(node: JsonTextNode<'_>, key: &RandomState) -> u64 {
     charge(1);
     if let Some(object) = node.as_object() {

@@ -1,4 +1,5 @@
-//! JSON Schemas for payloads. Users write both, so all work on them has limits, and runs on threads of its own.
+//! Validates payloads against JSON Schemas. Both are user input, so validation has resource limits and runs on
+//! dedicated threads.
 
 mod budget;
 mod check;
@@ -15,13 +16,13 @@ use governance::payload::Payload;
 use std::sync::Arc;
 use tokio::sync::{Semaphore, oneshot};
 
-/// How many schemas a process works on at once. Other calls wait for their turn.
+/// Limit on concurrent schema checks per process. Further calls wait.
 const MAX_CONCURRENT: usize = 2;
 
-/// Only the pages that are used take memory.
+/// Stack size of a validation thread. Only the pages in use take up memory.
 const STACK_BYTES: usize = 32 * 1024 * 1024;
 
-/// Runs the checks of schemas and payloads; cheap to clone.
+/// Validates schemas and payloads. Cheap to clone.
 #[derive(Clone, Debug)]
 pub(crate) struct SchemaChecker(Arc<Semaphore>);
 
@@ -32,10 +33,10 @@ impl Default for SchemaChecker {
 }
 
 impl SchemaChecker {
-    /// Returns an error for `field` if the action has a schema that can't be used.
+    /// Returns an error for `field` if the action's schema is invalid.
     pub(crate) async fn check_schema(&self, field: &str, action: &ActionBody) -> Result<FieldErrors, Error> {
         let schema = action.payload_schema.as_ref().filter(|schema| schema.is_object()).map(ToString::to_string);
-        // `ActionBody::check` refuses one that is too long.
+        // `ActionBody::check` rejects a schema that is too long.
         let Some(schema) = schema.filter(|schema| schema.chars().count() <= ActionBody::LONGEST_SCHEMA) else {
             return Ok(FieldErrors::default());
         };
@@ -43,7 +44,7 @@ impl SchemaChecker {
         Ok(fault.map(|fault| FieldErrors::one(field, t!(actions.schema_invalid, fault))).unwrap_or_default())
     }
 
-    /// Returns the payload if it matches the schema, and otherwise the fields that don't.
+    /// Returns the payload if it matches the schema, or else the errors by field.
     pub(crate) async fn check_payload(
         &self,
         schema: String,
@@ -56,7 +57,7 @@ impl SchemaChecker {
         let permit = self.0.clone().acquire_owned().await.or_internal()?;
         let (sender, result) = oneshot::channel();
         let work = move || {
-            // The thread holds the permit, because it goes on when the caller hangs up.
+            // The thread owns the permit, because it keeps running if the caller is cancelled.
             let _permit = permit;
             let _ = sender.send(work());
         };
@@ -65,7 +66,7 @@ impl SchemaChecker {
     }
 }
 
-/// Adds the faults of schemas to the errors of a result.
+/// Merges schema errors into a validation result.
 pub(crate) fn with_faults<T>(result: Result<T, FieldErrors>, faults: FieldErrors) -> Result<T, FieldErrors> {
     match result {
         Ok(value) => faults.or(value),

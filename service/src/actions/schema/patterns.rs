@@ -1,8 +1,8 @@
-//! The regular expressions of a schema, and what matching them can cost.
+//! Finds the regular expressions in a schema, and estimates their matching cost.
 
 use serde_json::Value;
 
-/// Look-around and back references can read a text many times over.
+/// Cost multiplier for look-around and backreferences, which can rescan a text many times.
 const BACKTRACKING_FACTOR: u64 = 100;
 
 pub(super) fn all(schema: &Value) -> Vec<&str> {
@@ -18,7 +18,7 @@ pub(super) fn all(schema: &Value) -> Vec<&str> {
     }
 }
 
-/// Estimates the worst cost of a pattern for each byte of text: its length with counted repetitions written out.
+/// Estimates a pattern's worst-case cost per byte of text: its length with counted repetitions expanded.
 pub(super) fn size(pattern: &str) -> u64 {
     let (mut size, mut last, mut outer) = (0_u64, 0_u64, Vec::new());
     let looks_around = |text: &str| ["(?=", "(?!", "(?<=", "(?<!", "(?>"].iter().any(|start| text.starts_with(start));

@@ -1,3 +1,5 @@
+//! Tests for schema compilation, payload validation and their resource limits.
+
 use super::check::check;
 use super::*;
 use serde_json::{Map, Value, json};
@@ -14,7 +16,7 @@ fn fault(schema: Value) -> Option<String> {
     errors.of("payloadSchema").map(str::to_owned)
 }
 
-/// The first error of a payload, if it has any.
+/// Returns the payload's first validation error, if any.
 fn refusal(schema: &Value, payload: &str) -> Option<String> {
     let checked = block_on(SchemaChecker::default().check_payload(schema.to_string(), Some(text(payload))));
     checked.unwrap().err().map(|errors| errors.0[0].message.clone())
@@ -119,7 +121,7 @@ fn a_recursive_schema_accepts_deep_trees_and_refuses_wrong_ones() {
     }
 }
 
-/// Definitions that each refer twice to the next, by pointer or by anchor.
+/// Builds a schema in which each definition references the next one twice, by pointer or by anchor.
 fn doubling(keyword: &str, levels: usize, prefix: &str) -> Value {
     let next = |level: usize| json!({ "$ref": format!("{prefix}d{level}") });
     let definition = |level: usize| {

@@ -1,9 +1,8 @@
-//! An export as a table.
+//! Writes an audit export as CSV: RFC 4180 in UTF-8, with a header row.
 //!
-//! RFC 4180 in UTF-8 with a header row. A spreadsheet takes a cell for a formula that begins with `=`,
-//! `+`, `-`, `@`, a tab, or a line break, and people write such things into comments; so what people
-//! wrote gets an apostrophe before it there (OWASP, "CSV Injection"). Who reads the file with a program
-//! takes the apostrophe off where one of these follows it, or asks for another format.
+//! Spreadsheets treat a cell that starts with `=`, `+`, `-`, `@`, a tab or a line break as a formula, and user input
+//! such as comments can start that way. Such cells get a leading apostrophe (OWASP, "CSV Injection"). A program that
+//! reads the file should strip an apostrophe before these characters, or use another format.
 
 use super::{Span, Writer, within};
 use crate::audit::filter::Scene;
@@ -15,7 +14,6 @@ use governance::policy::{Place, Scope};
 use governance::wire::events::EventView;
 use governance::wire::requests::ResourceRef;
 
-/// What the columns are called, in their order.
 const COLUMNS: [&str; 14] = [
     "sequence",
     "at",
@@ -33,14 +31,13 @@ const COLUMNS: [&str; 14] = [
     "detail",
 ];
 
-/// What a cell that would be taken for a formula begins with. The last four are the wide forms that
-/// some spreadsheets take for the same.
+/// Leading characters that make a spreadsheet treat a cell as a formula. Some spreadsheets also accept the four
+/// full-width forms at the end.
 const FORMULA: [char; 11] = ['=', '+', '-', '@', '\t', '\r', '\n', '＝', '＋', '－', '＠'];
 
-/// Writes the table.
 pub(super) struct Csv {
     scene: Scene,
-    /// `None` where nothing can fit.
+    /// `None` if the filter can't match any event.
     criteria: Option<Criteria>,
 }
 
@@ -89,7 +86,7 @@ impl Writer for Csv {
     }
 }
 
-/// Rows as lines of a table.
+/// Encodes rows as CSV lines.
 pub(crate) fn written<R: IntoIterator<Item: AsRef<[u8]>>>(rows: impl IntoIterator<Item = R>) -> Result<Vec<u8>, Error> {
     let mut table = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(Vec::new());
     for row in rows {
@@ -98,7 +95,7 @@ pub(crate) fn written<R: IntoIterator<Item: AsRef<[u8]>>>(rows: impl IntoIterato
     table.into_inner().or_internal()
 }
 
-/// A cell that no spreadsheet takes for a formula.
+/// Prefixes an apostrophe if a spreadsheet would treat the cell as a formula.
 pub(crate) fn harmless(cell: String) -> String {
     if cell.starts_with(FORMULA) { format!("'{cell}") } else { cell }
 }

@@ -1,9 +1,8 @@
-//! An export that anybody can verify (docs/audit-format.md).
+//! Writes an audit export that anyone can verify (docs/audit-format.md).
 //!
-//! What a filter leaves out stands there by its digest, so the whole chain can be followed from the first
-//! event to the signed head, and nothing that is shown can be changed, nor anything be taken out of it. An event that
-//! cannot be read is told as such in its place: there the verifier says that the log does not hold, and what follows can
-//! be looked at.
+//! Events that the filter excludes appear as digests. So the whole hash chain can be followed from the first event to
+//! the signed head, and no event can be changed or removed unnoticed. An unreadable event is replaced by a marker. The
+//! verifier reports the log as broken at that point, and later events can still be inspected.
 
 use super::{Span, Writer, within};
 use crate::audit::filter::Scene;
@@ -16,19 +15,19 @@ use governance::audit::{self as chain, Chain, Checkpoint, Fault, Format, Header,
 use governance::ids::OrganizationId;
 use std::collections::BTreeSet;
 
-/// Writes the lines.
 pub(super) struct Jsonl {
     scene: Scene,
-    /// `None` where nothing can fit.
+    /// `None` if the filter can't match any event.
     criteria: Option<Criteria>,
     key: SigningKey,
     writer: chain::Writer,
-    /// What is wrong with a log that goes on after the export's head, and the place behind it.
+    /// If the log is broken and continues past the export's head: the next sequence number, and a description of the
+    /// fault.
     beyond: Option<(u64, String)>,
 }
 
 impl Jsonl {
-    /// The writer of an export that ends with `head`; `says` is what the filter asks for, in words.
+    /// Creates a writer for an export that ends at `head`. `description` is the filter in readable form.
     pub(super) fn new(
         system: &System,
         scene: Scene,
@@ -59,15 +58,16 @@ impl Jsonl {
     }
 }
 
-/// Where an export ends.
+/// The signed end of a verifiable export.
 pub(super) struct End {
     key: SigningKey,
-    /// The last event of the export, signed.
+    /// The signed checkpoint of the export's last event.
     pub head: Checkpoint,
     beyond: Option<String>,
 }
 
-/// What was verified before an export, to be signed together with the event that tells of it.
+/// The result of verifying the log before an export. The verified chain is later signed together with the export's own
+/// event.
 pub(super) struct Proof {
     organization: OrganizationId,
     key: SigningKey,
@@ -75,22 +75,19 @@ pub(super) struct Proof {
 }
 
 impl Proof {
-    /// Verifies the log up to its end, as nobody has to wait for.
-    ///
-    /// # Errors
-    /// [`Error::Conflict`] where there is no key.
+    /// Verifies the log up to its end in a read transaction, so that writers aren't blocked. Fails with
+    /// [`Error::Conflict`] if there is no signing key.
     pub(super) async fn of(system: &System, organization: OrganizationId) -> Result<Self, Error> {
-        // Before the transaction, within which it could not be made.
+        // Get the key before the transaction, because creating it needs its own write transaction.
         let key = signing_key(system).await?;
         let proven = audit::proven(&system.store.read().await?, organization).await;
         Ok(Self { organization, key, proven })
     }
 
-    /// What the export ends with: the newest event, signed. Over a log that does not hold, the newest event that was
-    /// signed before; what comes after it proves nothing, and the export says why.
+    /// Signs the newest event as the end of the export. If the log is broken, the export ends at the last signed event
+    /// instead and explains why, because later events prove nothing.
     ///
-    /// # Errors
-    /// [`Error::Conflict`] where the log does not hold and nothing was ever signed.
+    /// Fails with [`Error::Conflict`] if the log is broken and was never signed.
     pub(super) async fn end(self, tx: &Tx, system: &System) -> Result<End, Error> {
         let Self { organization, key, proven } = self;
         let signed = match proven {
@@ -128,7 +125,7 @@ impl Writer for Jsonl {
         };
         let own = Some(self.key.public().id());
         let signed = audit::signed_within(tx, self.scene.organization, after, through, own).await?;
-        // Of checkpoints that cannot be read none is needed: the head signs them all.
+        // Unreadable checkpoints can be skipped, because the signed head covers all events.
         let mut signed = signed.unwrap_or_default().into_iter().peekable();
         let mut last = after;
         while last < through {
@@ -148,7 +145,7 @@ impl Writer for Jsonl {
                         }
                         sequence
                     }
-                    // It is the last of these rows; those behind it are asked for anew.
+                    // An unreadable row is always the last of its batch. The next query loads the rows after it.
                     Err(Fault { sequence, .. }) if sequence > through => through,
                     Err(Fault { sequence, says, .. }) => {
                         let here = sequence.max(last + 1);

@@ -1,9 +1,8 @@
-//! The log as a file.
+//! Exports the audit log as a file.
 //!
-//! An export is read and written span by span, so it takes little memory however long the log. It holds
-//! what there was when it was asked for (and, where it can be verified, the event that tells of it), and none of what
-//! comes while it is read. That it was made is an
-//! event, written before the first byte.
+//! An export is streamed in batches, so it uses little memory however long the log is. It contains the events that
+//! existed when it started, and no later ones. The export is recorded as an event before the first byte is sent, and a
+//! verifiable export includes that event.
 
 pub(crate) mod csv;
 mod jsonl;
@@ -19,23 +18,23 @@ use governance::event::Happening;
 use jsonl::Proof;
 use std::str::FromStr;
 
-/// How many events of the log are looked at in one transaction.
+/// Number of events scanned per transaction.
 const SPAN: i64 = 1_000;
 
-/// What an export can be written as.
+/// The file format of an audit export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// A table for people: RFC 4180, safe to open with a spreadsheet.
+    /// RFC 4180 CSV that is safe to open in a spreadsheet.
     Csv,
-    /// For whoever wants to verify it: docs/audit-format.md.
+    /// Verifiable JSON Lines. See docs/audit-format.md.
     Jsonl,
 }
 
 impl Format {
-    /// All of them, in the order in which they are offered.
+    /// All formats, in display order.
     pub const ALL: [Self; 2] = [Self::Csv, Self::Jsonl];
 
-    /// The word for it, as it stands in an address and at the end of a file's name.
+    /// Returns the identifier used in URLs and as the file extension.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Csv => "csv",
@@ -43,7 +42,7 @@ impl Format {
         }
     }
 
-    /// The name, as people read it.
+    /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Csv => "CSV",
@@ -51,7 +50,6 @@ impl Format {
         }
     }
 
-    /// The media type.
     pub const fn media_type(self) -> &'static str {
         match self {
             Self::Csv => "text/csv; charset=utf-8; header=present",
@@ -67,35 +65,35 @@ impl FromStr for Format {
     }
 }
 
-/// A part of the log by sequence: behind `after`, up to `through`.
+/// A range of event sequence numbers, from `after` (exclusive) to `through` (inclusive).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Span {
     after: i64,
     through: i64,
 }
 
-/// What writes the events of a log, in their order, in one format.
+/// Writes audit events, in order, in one file format.
 #[async_trait::async_trait]
 trait Writer: Send {
-    /// What stands before the first event.
+    /// Returns the bytes that precede the first event.
     async fn head(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
 
-    /// What there is of one span; they follow each other without a gap.
+    /// Returns the bytes for one range of events. Successive calls cover adjacent ranges.
     async fn lines(&mut self, tx: &Tx, span: Span) -> Result<Vec<u8>, Error>;
 
-    /// What stands behind the last event.
+    /// Returns the bytes that follow the last event.
     async fn tail(&mut self, tx: &Tx) -> Result<Vec<u8>, Error>;
 }
 
-/// An export that is being read.
+/// An audit export in progress.
 pub struct Export {
-    /// A name for the file: "countersign-audit-acme-2026-01-07.csv".
+    /// A suggested file name, such as "countersign-audit-acme-2026-01-07.csv".
     pub file_name: String,
     pub format: Format,
     store: Store,
     writer: Box<dyn Writer>,
     next: Next,
-    /// The last sequence that is part of it.
+    /// The sequence number of the last event in the export.
     through: i64,
 }
 
@@ -105,22 +103,21 @@ impl std::fmt::Debug for Export {
     }
 }
 
-/// What an export has to give next.
+/// The part of the file that an export produces next.
 #[derive(Clone, Copy, Debug)]
 enum Next {
     Head,
-    /// The span behind this sequence.
+    /// The batch of events after this sequence number.
     Lines(i64),
     Tail,
     Nothing,
 }
 
-/// Begins an export of what fits, and writes down that it was made. Needs `audit.read`. Only that is done while others
-/// cannot append; what takes its time in a long log comes before it, or after it.
+/// Starts an export of the matching events, and records it in the audit log. Needs `audit.read`. Other writers are
+/// blocked only while the export is recorded. The slow work on a long log happens before or after that.
 ///
-/// # Errors
-/// A missing permission; [`Error::Conflict`] for a verifiable one where there is no key to sign it with, or of a log that
-/// does not hold and was never signed.
+/// For a verifiable export, fails with [`Error::Conflict`] if there is no signing key, or if the log is broken and was
+/// never signed.
 #[tracing::instrument(skip_all)]
 pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Format) -> Result<Export, Error> {
     system.store.read().await?.authorize(caller, Permission::AuditRead).await?;
@@ -165,10 +162,8 @@ pub async fn begin(system: &System, caller: &Caller, filter: &Filter, format: Fo
 }
 
 impl Export {
-    /// The next bytes of the file; `None` at its end. They may be empty before that.
-    ///
-    /// # Errors
-    /// Only internal ones; the file is incomplete then.
+    /// Returns the next chunk of the file, which can be empty, or `None` at the end. After an error, the file is
+    /// incomplete.
     pub async fn next(&mut self) -> Result<Option<Vec<u8>>, Error> {
         let behind = |after| if after < self.through { Next::Lines(after) } else { Next::Tail };
         let (next, bytes) = match self.next {
@@ -185,7 +180,7 @@ impl Export {
     }
 }
 
-/// What fits within a span.
+/// Loads the matching events in a sequence range.
 async fn within(
     tx: &Tx,
     scene: &Scene,

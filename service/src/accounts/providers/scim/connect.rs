@@ -1,4 +1,4 @@
-//! Turning SCIM on and off. Only owners can, since its token can deactivate owners.
+//! Turns SCIM on and off. Only owners can, because a SCIM token can deactivate owners.
 
 use super::url;
 use crate::accounts::providers::rules::{issuer_named, name_of, role_named};
@@ -17,11 +17,9 @@ use governance::wire::single_sign_on::{ScimBody, ScimToken, ScimView};
 use governance::{FieldErrors, Permission, Roster};
 use std::iter;
 
-/// Creates the token with which a provider calls. Its earlier token stops working, and what it sent stays.
+/// Creates a provider's SCIM token. Its previous token stops working, but the users and groups that it sent are kept.
 ///
-/// # Errors
-/// A missing permission, [`Error::OwnersOnly`], [`Error::TokenForbidden`]; [`Error::Invalid`] with the fields of
-/// [`ScimBody`]; [`Error::Conflict`] where the key created a token before.
+/// Fails with [`Error::Conflict`] if the idempotency key has already created a token.
 #[tracing::instrument(skip_all)]
 pub async fn connect(
     system: &System,
@@ -52,11 +50,7 @@ pub async fn connect(
     Ok(ScimToken { url: url(system), secret })
 }
 
-/// Ends a provider's token, and forgets the users and groups that it sent. Members stay as they are.
-///
-/// # Errors
-/// A missing permission, [`Error::OwnersOnly`], [`Error::TokenForbidden`]; [`Error::Invalid`] with the field `provider`;
-/// [`Error::NotFound`].
+/// Revokes a provider's SCIM token, and deletes the users and groups that it sent. Members don't change.
 #[tracing::instrument(skip_all)]
 pub async fn disconnect(system: &System, caller: &Caller, provider: Option<&str>) -> Result<(), Error> {
     let (tx, _) = as_owner(system, caller).await?;
@@ -83,7 +77,7 @@ async fn finish(tx: Tx, system: &System, caller: &Caller, change: String) -> Res
     tx.commit().await
 }
 
-/// The providers that manage an organization's people.
+/// Lists the organization's SCIM connections, for display.
 pub(in crate::accounts::providers) async fn views(
     tx: &Tx,
     system: &System,

@@ -1,4 +1,4 @@
-//! The groups of a provider. They give what the organization's [rules](crate::accounts::providers::rules) say.
+//! SCIM groups. The organization's [rules](crate::accounts::providers::rules) map them to teams and org roles.
 
 use super::{Change, Client, Lookup, Resource};
 use crate::accounts::providers::groups::MemberSync;
@@ -10,7 +10,7 @@ use governance::event::{Actor, Happening};
 use governance::scim::Group;
 use uuid::Uuid;
 
-/// Groups, the oldest first.
+/// Returns the matching groups, oldest first.
 #[tracing::instrument(skip_all)]
 pub async fn find(
     system: &System,
@@ -22,10 +22,9 @@ pub async fn find(
     groups::find(&system.store.read().await?, client.connection.id, lookup, with).await
 }
 
-/// Adds a group. Unknown users are left out: one that was just deleted must not hold up changes of the others.
+/// Creates a group. Unknown users are ignored, so that a recently deleted user doesn't block changes for the others.
 ///
-/// # Errors
-/// [`Error::Invalid`]; [`Error::Conflict`] where another group has the name.
+/// Fails with [`Error::Conflict`] if another group has the name.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, client: &Client, group: &Group) -> Result<Resource<Group>, Error> {
     let change = Change::begin(system, client).await?;
@@ -33,10 +32,7 @@ pub async fn create(system: &System, client: &Client, group: &Group) -> Result<R
     save(change, &Group::default(), group).await
 }
 
-/// Changes a group: `edit` gets its attributes and gives the new ones.
-///
-/// # Errors
-/// [`Error::NotFound`], those of `edit`, and those of [`create`].
+/// Updates a group. `edit` receives the current attributes and returns the new ones. Validates like [`create`].
 #[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
@@ -50,10 +46,7 @@ pub async fn update(
     save(change, &before.attributes, group).await
 }
 
-/// Removes a group. Its people lose what it gave.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Deletes a group. Its members lose the teams and org roles that it granted.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
     let change = Change::begin(system, client).await?;
@@ -84,7 +77,7 @@ async fn save(change: Change<'_>, before: &Group, mut group: Resource<Group>) ->
     Ok(group)
 }
 
-/// A group that is renamed keeps what it gave.
+/// Renames a group in the rules, so that it keeps granting the same teams and org roles.
 async fn rename_in_rules(change: &Change<'_>, from: &str, to: &str) -> Result<(), Error> {
     let MemberSync { tx, system, organization, provider, .. } = change.members();
     let mut rules = providers::rules(tx, organization).await?;
@@ -97,7 +90,8 @@ async fn rename_in_rules(change: &Change<'_>, from: &str, to: &str) -> Result<()
     events::tell_of(tx, system, organization, Actor::System, subject, happening).await
 }
 
-/// Notes who left the group, so that their last login no longer counts for it. Then teams and org roles follow.
+/// Records which members left the group, which overrides the groups from their last login. Then syncs teams and org
+/// roles, and commits.
 async fn finish(change: Change<'_>, before: &Group, after: &Group) -> Result<(), Error> {
     let connection = &change.client.connection;
     let leaving = if before.names().eq(after.names()) { &before.users - &after.users } else { before.users.clone() };

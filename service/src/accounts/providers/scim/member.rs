@@ -1,7 +1,8 @@
-//! How a member follows their user at the provider.
+//! Syncs a member with their SCIM user.
 //!
-//! A SCIM token belongs to one organization, and a login can belong to several. So the token proves nothing about a login: it
-//! verifies no email address, and never changes that of a login in use. Both wait until the person logs in with the provider.
+//! A SCIM token belongs to one organization, but a login can belong to several. So the token proves nothing about a
+//! login: it never verifies an email address, and never changes the address of a login that is in use. Both happen only
+//! when the user logs in with the provider.
 
 use super::removal::{deactivate, deactivate_person};
 use crate::accounts::email;
@@ -21,7 +22,7 @@ use governance::people::Identifiers;
 use governance::scim::User;
 use std::collections::BTreeSet;
 
-/// Saves a user, and makes its member what it says.
+/// Saves a SCIM user, and creates, updates or deactivates its member to match.
 pub(super) async fn follow(sync: MemberSync<'_>, connection: &Connection, user: &mut StoredUser) -> Result<(), Error> {
     let email = user.resource.attributes.email();
     if user.active {
@@ -33,7 +34,8 @@ pub(super) async fn follow(sync: MemberSync<'_>, connection: &Connection, user: 
     if user.member.is_none() && !user.active {
         revoke_invitations(sync, &user.resource.attributes.addresses()).await?;
     } else if user.member.is_none() && logins::by_email(sync.tx, &email).await?.is_none() {
-        // Someone with a login joins when the provider vouches for it: anyone can have made it.
+        // Join now only if no login exists. Anyone could have created an existing login, so the provider must vouch for
+        // it first.
         return join(sync, connection, user, None).await;
     }
     users::save(sync.tx, connection.id, user).await?;
@@ -52,7 +54,7 @@ pub(super) async fn follow(sync: MemberSync<'_>, connection: &Connection, user: 
         members::update(sync.tx, member.id, &member.name, true).await?;
         sync.log_change(&member.name, t!(single_sign_on.restored_access, name = member.name)).await?;
         sync.log(&member.name, Happening::MemberReactivated).await?;
-        // Only owners make owners.
+        // Only owners can grant the owner role, so reactivation doesn't restore it.
         if grants::owner(sync.roster).is_some_and(|owner| wanted.roles.remove(&owner)) {
             wanted.roles.extend(sync.roster.role(connection.role).map(|role| role.id));
         }
@@ -60,8 +62,8 @@ pub(super) async fn follow(sync: MemberSync<'_>, connection: &Connection, user: 
     sync.follow_groups(&member, &wanted).await
 }
 
-/// Someone logs in with the provider, which vouches for their address. Gives whether it manages them by SCIM. If so, their
-/// `member` is up to date now.
+/// Syncs the SCIM user of someone who is logging in with the provider, which vouches for their address. Returns whether
+/// SCIM manages them. If so, their `member` is now up to date.
 pub(in crate::accounts::providers) async fn at_login(
     sync: MemberSync<'_>,
     identity: &Identity,
@@ -85,7 +87,7 @@ pub(in crate::accounts::providers) async fn at_login(
     };
     let Some(mut user) = found else { return Ok(false) };
     if user.member.is_some() && user.member != member {
-        // The address is another member's at the provider. No rule lets the same person join twice.
+        // The provider assigns this address to another member. Joining rules must not add the same person twice.
         return Ok(member.is_none());
     }
     if member.is_none() {
@@ -101,7 +103,7 @@ pub(in crate::accounts::providers) async fn at_login(
     Ok(true)
 }
 
-/// Gives a login the address with which it logs in, if SCIM announced that address.
+/// Changes a login's email address to the one in `identity`, if SCIM has already sent that address for the member.
 pub(in crate::accounts::providers) async fn confirm_address(
     tx: &Tx,
     system: &System,
@@ -124,7 +126,8 @@ pub(in crate::accounts::providers) async fn confirm_address(
     Ok(())
 }
 
-/// Someone joins by an invitation. A provider that sent them before manages them from now on.
+/// Links a member who accepted an invitation to any SCIM user with their address, so that the provider manages them
+/// from now on.
 pub(in crate::accounts) async fn at_invitation(
     tx: &Tx,
     organization: OrganizationId,
@@ -141,8 +144,8 @@ pub(in crate::accounts) async fn at_invitation(
     Ok(())
 }
 
-/// Returns the member who has the user's main address here, or else an active one who is known by any of its addresses. A
-/// deactivated member's old address can be someone else's by now.
+/// Finds the member with the user's primary address, or else an active member known by any of the user's addresses. A
+/// deactivated member's old address might now belong to someone else.
 async fn member_for(
     sync: MemberSync<'_>,
     connection: &Connection,
@@ -151,7 +154,7 @@ async fn member_for(
     let email = user.resource.attributes.email();
     if let Some(member) = sync.roster.members().find(|member| member.email == email) {
         if let Some(other) = users::of_member(sync.tx, connection.id, member.id).await? {
-            // The other user can list a colleague's address among theirs, and have got the member by that alone.
+            // The other user might have matched this member only by listing a colleague's address as a secondary one.
             let theirs = &other.resource.attributes;
             let is_linked =
                 !duplicates::identify_member(sync.tx, sync.organization, member.id).await?.subjects.is_empty();
@@ -186,7 +189,7 @@ async fn revoke_invitations(sync: MemberSync<'_>, addresses: &BTreeSet<String>) 
     Ok(())
 }
 
-/// Adds the member for a user, with a new login if there is none.
+/// Creates the member for a SCIM user, and a login if `login` is `None`.
 async fn join(
     sync: MemberSync<'_>,
     connection: &Connection,
@@ -208,7 +211,7 @@ async fn join(
     users::save(sync.tx, connection.id, user).await?;
     let roles = sync.roster.role(connection.role).map(|role| role.id).into_iter().collect();
     sync.follow_groups(&new, &Member { roles, ..new.clone() }).await?;
-    // A deactivated member can have had one of the addresses.
+    // A deactivated member might have had one of the addresses.
     let roster = &facts::roster(sync.tx, sync.organization).await?;
     Box::pin(duplicates::merge(MemberSync { roster, ..sync }, new.id, None)).await.map(drop)
 }
@@ -220,7 +223,8 @@ async fn rename(sync: MemberSync<'_>, member: &Member, user: &User) -> Result<Me
     Ok(Member { name, ..member.clone() })
 }
 
-/// Changes the address of a member who never logged in. If another login has the new one, the member was added by mistake.
+/// Changes the address of a member who has never logged in. If another login has the new address, the member was added
+/// by mistake and is deactivated.
 async fn correct_address(sync: MemberSync<'_>, user: &mut StoredUser, email: &str) -> Result<(), Error> {
     let tx = sync.tx;
     let Some(member) = user.member.and_then(|id| sync.roster.member(id)) else { return Ok(()) };

@@ -1,13 +1,14 @@
-//! SCIM: a provider adds, changes and deactivates an organization's people, and says who is in which group.
+//! SCIM provisioning: a provider adds, changes and deactivates an organization's users, and manages their groups.
 //!
-//! | module | verbs |
+//! | item | purpose |
 //! |---|---|
-//! | [`connect()`], [`disconnect`] | an owner gives a provider a token, or ends it |
-//! | [`authenticate`] | which provider calls |
-//! | [`users`], [`groups`] | find, create, change, delete |
+//! | [`connect()`], [`disconnect`] | create or revoke a provider's token, as an owner |
+//! | [`authenticate`] | identify the calling provider |
+//! | [`users`], [`groups`] | find, create, update, delete |
 //!
-//! What the provider sends is kept as it is, and members follow it in the same transaction (`member.rs`). No one is there to
-//! confirm that a policy becomes impossible, and someone who left must be gone even then. The protocol is in `server/src/scim`.
+//! The provider's data is stored as sent, and members are synced with it in the same transaction (`member.rs`). Changes
+//! apply even if they make a policy impossible to satisfy: no one is there to confirm, and people who left must lose
+//! access. The protocol is in `server/src/scim`.
 
 mod connect;
 pub mod groups;
@@ -32,25 +33,23 @@ use chrono::TimeDelta;
 use governance::Roster;
 use governance::event::Actor;
 
-/// Where SCIM is, below the server's address.
+/// Path of the SCIM API, relative to the server's base URL.
 pub const PATH: &str = "/scim/v2";
 
-/// The base URL that providers call.
+/// Returns the SCIM base URL that providers call.
 pub fn url(system: &System) -> String {
     format!("{}{PATH}", system.base_url())
 }
 
-/// A provider that calls with the token of an organization.
+/// A provider that has authenticated with an organization's SCIM token.
 #[derive(Clone, Debug)]
 pub struct Client {
     connection: Connection,
     provider: Provider,
 }
 
-/// Which provider has this token.
-///
-/// # Errors
-/// [`Error::Unauthenticated`], also where the server no longer has the provider.
+/// Identifies the provider that owns `token`. Fails with [`Error::Unauthenticated`] if the token is unknown or the
+/// provider is no longer configured.
 #[tracing::instrument(skip_all)]
 pub async fn authenticate(system: &System, token: &str) -> Result<Client, Error> {
     let found = connections::by_hash(&system.store.read().await?, &secret::fingerprint(token)).await?;
@@ -64,7 +63,7 @@ pub async fn authenticate(system: &System, token: &str) -> Result<Client, Error>
     Ok(Client { connection, provider })
 }
 
-/// The transaction of a provider's change. Its organization is locked.
+/// The write transaction of a SCIM request. Holds the organization's lock.
 struct Change<'a> {
     tx: Tx,
     system: &'a System,
@@ -87,13 +86,13 @@ impl<'a> Change<'a> {
         MemberSync { tx, system, organization: connection.organization, provider, roster }
     }
 
-    /// A resource that is created now.
+    /// Builds a resource with a new id and the current time.
     fn new_resource<T>(&self, attributes: T) -> Resource<T> {
         let now = self.system.now();
         Resource { id: self.system.new_id(), attributes, created_at: now, changed_at: now }
     }
 
-    /// Ends the break-glass sessions of people who lost the right to them, and commits.
+    /// Ends the break-glass sessions of members who are no longer allowed to hold them, and commits.
     async fn commit(self) -> Result<(), Error> {
         ending::end_lost_sessions(&self.tx, self.system, self.client.connection.organization, Actor::System).await?;
         self.tx.commit().await

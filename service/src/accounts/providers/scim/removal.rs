@@ -1,4 +1,4 @@
-//! Takes access away from a member whom the provider deactivated or deleted.
+//! Removes the access of a member whom the provider deactivated or deleted.
 
 use crate::accounts::providers::duplicates;
 use crate::accounts::providers::groups::{self, MemberSync};
@@ -24,12 +24,13 @@ pub(super) async fn deactivate_person(sync: MemberSync<'_>, member: &Member) -> 
     Ok(())
 }
 
-/// Deactivates a member because of another one. The last owner is only logged out, so that they hold up nothing.
+/// Deactivates a member who is the same person as another member. The last owner is only logged out, so that the change
+/// doesn't fail.
 pub(in crate::accounts::providers) async fn deactivate_duplicate(
     sync: MemberSync<'_>,
     id: MemberId,
 ) -> Result<(), Error> {
-    // An owner can have been deactivated a moment ago.
+    // Reload the roster, because an owner might have just been deactivated.
     let roster = &facts::roster(sync.tx, sync.organization).await?;
     let sync = MemberSync { roster, ..sync };
     match roster.active(id) {
@@ -39,7 +40,7 @@ pub(in crate::accounts::providers) async fn deactivate_duplicate(
     }
 }
 
-/// Takes from a member all that their groups gave.
+/// Removes the teams and org roles that a member's groups granted.
 pub(super) async fn leave_groups(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
     let mut known = groups::known(sync.tx, sync.organization, sync.provider, Some(member.id)).await?;
     let Some(left) = known.remove(&member.id) else { return Ok(()) };
@@ -47,7 +48,7 @@ pub(super) async fn leave_groups(sync: MemberSync<'_>, member: &Member) -> Resul
     sync.settle(member, &groups::applied(&sync.rules().await?, sync.provider, member, &BTreeSet::new())).await
 }
 
-/// Deactivates a member, and ends their delegations, API tokens and sessions for good.
+/// Deactivates a member, and permanently ends their delegations, API tokens and sessions.
 pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<(), Error> {
     let MemberSync { tx, system, organization, roster, .. } = sync;
     let Member { id, name, .. } = member;
@@ -63,7 +64,7 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
         delegations::end_of_member(tx, system, organization, Actor::System, *id, roster).await?;
     }
     revoke_tokens(sync, *id).await?;
-    // A session is for all organizations of a login, and no longer opens this one.
+    // A session covers all of a login's organizations and already can't open this one. Delete it only if none remain.
     let login = logins::of_member(tx, *id).await?.id;
     if members::memberships(tx, login).await?.is_empty() {
         sessions::delete_of(tx, login, None).await?;
@@ -72,7 +73,7 @@ pub(super) async fn deactivate(sync: MemberSync<'_>, member: &Member) -> Result<
     Ok(())
 }
 
-/// Ends the sessions and API tokens of a member who can't be deactivated because they're the last owner, and logs the attempt.
+/// Ends the sessions and API tokens of the last owner, who can't be deactivated, and records the attempt.
 pub(super) async fn log_out_last_owner(sync: MemberSync<'_>, id: MemberId) -> Result<(), Error> {
     let name = sync.roster.member_name(id);
     let change = t!(single_sign_on.logged_out_last_owner, name);

@@ -1,4 +1,4 @@
-//! The users of a provider.
+//! Finds, creates, updates and deletes SCIM users.
 
 use super::{Change, Client, Lookup, Resource, member, removal};
 use crate::directory::grants;
@@ -7,18 +7,17 @@ use crate::{Error, System, input};
 use governance::scim::User;
 use uuid::Uuid;
 
-/// Users, the oldest first.
+/// Returns the matching users, oldest first.
 #[tracing::instrument(skip_all)]
 pub async fn find(system: &System, client: &Client, lookup: Lookup<'_>) -> Result<Vec<Resource<User>>, Error> {
     let found = users::find(&system.store.read().await?, client.connection.id, lookup).await?;
     Ok(found.into_iter().map(|user| user.resource).collect())
 }
 
-/// Adds a user. It stands for the member with its email address, or for a new one.
+/// Creates a user, and links it to the member with its email address or to a new member.
 ///
-/// # Errors
-/// [`Error::Invalid`], also where the last owner would be deactivated; [`Error::Conflict`] where another user has the name
-/// or the address.
+/// Fails with [`Error::Conflict`] if another user has the name or address, and with [`Error::Invalid`] if the last
+/// owner would be deactivated.
 #[tracing::instrument(skip_all)]
 pub async fn create(system: &System, client: &Client, user: &User) -> Result<Resource<User>, Error> {
     let change = Change::begin(system, client).await?;
@@ -27,10 +26,7 @@ pub async fn create(system: &System, client: &Client, user: &User) -> Result<Res
     save(change, None, StoredUser { resource, active, member: None }).await
 }
 
-/// Changes a user: `edit` gets its attributes and gives the new ones.
-///
-/// # Errors
-/// [`Error::NotFound`], those of `edit`, and those of [`create`].
+/// Updates a user. `edit` receives the current attributes and returns the new ones. Validates like [`create`].
 #[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
@@ -46,10 +42,8 @@ pub async fn update(
     save(change, Some(&before), StoredUser { resource, active, member: before.member }).await
 }
 
-/// Removes a user. Its member is deactivated, and stays for the history.
-///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] for the last owner.
+/// Deletes a user. Its member is deactivated, but kept for the history. Fails with [`Error::Invalid`] for the last
+/// owner.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, client: &Client, id: Uuid) -> Result<(), Error> {
     let change = Change::begin(system, client).await?;
@@ -71,8 +65,8 @@ async fn load(change: &Change<'_>, id: Uuid) -> Result<StoredUser, Error> {
 
 async fn save(change: Change<'_>, before: Option<&StoredUser>, mut user: StoredUser) -> Result<Resource<User>, Error> {
     let checked = check(&change, &user).await;
-    // Providers change the names and addresses of people who left. That must not keep them active here, nor let someone join
-    // who is known only by their address.
+    // Providers often change the names and addresses of people who left. That must not block the deactivation, or let
+    // someone join who is known only by their old address.
     let is_refused = matches!(checked, Err(Error::Invalid(_) | Error::Conflict(_)));
     let stays = |before: &&StoredUser| if before.member.is_some() { is_refused } else { before.active };
     match before.filter(|_| !user.active).filter(stays) {
@@ -84,8 +78,8 @@ async fn save(change: Change<'_>, before: Option<&StoredUser>, mut user: StoredU
     Ok(user.resource)
 }
 
-/// Makes a user's member follow it. Deactivating the last owner is refused, but they must not keep what they have open: that
-/// ends in a transaction of its own.
+/// Syncs a user's member. Deactivating the last owner fails, but their sessions and tokens are still ended, in a
+/// separate transaction.
 async fn follow<'a>(change: Change<'a>, user: &mut StoredUser) -> Result<Change<'a>, Error> {
     let (system, client) = (change.system, change.client);
     let followed = Box::pin(member::follow(change.members(), &client.connection, user)).await;

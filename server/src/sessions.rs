@@ -1,8 +1,7 @@
-//! Browser sessions: the cookie, and the store that keeps sessions in the database.
+//! Browser sessions: the cookie and the database store.
 //!
 //! A session expires 12 hours after its last use, and at most 7 days after it began. A single sign-on session expires
-//! sooner, so that the provider checks the user again. Visitors only get a session once there is data to store for
-//! them.
+//! sooner, so that the provider checks the user again. Visitors only get a session once there is data to store.
 
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -32,7 +31,7 @@ pub const ANONYMOUS: TimeDelta = TimeDelta::hours(1);
 
 /// Builds the layer that attaches a session to every HTTP request.
 pub fn layer(config: &Config, system: &System) -> SessionManagerLayer<Sessions> {
-    // Browsers let only this exact host set a `__Host-` cookie, and accept one only if it covers all paths of the host.
+    // Browsers let only this exact host set a `__Host-` cookie, and require the cookie's path to be `/`.
     let whole_host = config.public_path().is_empty();
     let name = if config.is_https() && whole_host { "__Host-countersign" } else { "countersign" };
     let with_provider = TimeDelta::hours(config.single_sign_on.oidc_session_hours.into());
@@ -95,14 +94,13 @@ impl Sessions {
         let who = record.data.get(Who::KEY).map(|who| serde_json::from_value::<Who>(who.clone())).transpose();
         let signed_in = who.map_err(|error| Error::Encode(error.to_string()))?.map(|who| who.login);
         let idle = if signed_in.is_some() { IDLE } else { ANONYMOUS };
-        // Count from the login at the provider, because a later second factor starts a new session without asking the
-        // provider again.
+        // Count from the provider login, because a later second factor starts a new session without the provider.
         let asked = |provider: &Value| serde_json::from_value::<Timestamp>(provider["at"].clone()).unwrap_or(began);
         let end =
             record.data.get(Visit::PROVIDER).map_or(began + ABSOLUTE, |provider| asked(provider) + self.with_provider);
         Ok(kept::Record {
             key: kept::key(&record.id.to_string()),
-            // Link a pending second-factor session to its login, so that ending the login's sessions ends this one too.
+            // Link a pending second-factor session to its login, so that it ends with the login's other sessions.
             login: signed_in.or_else(|| record.data.get(Visit::SECOND_STEP).and_then(Visit::awaits)),
             data: serde_json::to_vec(&record.data).map_err(|error| Error::Encode(error.to_string()))?,
             created_at: began,
@@ -111,8 +109,7 @@ impl Sessions {
     }
 }
 
-/// Returns whether the stored session already has all the data in `record`, ignoring the time and browser of its last
-/// use.
+/// Returns whether the stored session has all the data in `record`, ignoring the time and browser of its last use.
 fn has_all(kept: &kept::Record, record: &Record) -> bool {
     let kept: HashMap<String, Value> = serde_json::from_slice(&kept.data).unwrap_or_default();
     let timeless = |value: &Value| {

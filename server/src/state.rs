@@ -39,8 +39,7 @@ pub struct AppState {
 
 impl AppState {
     pub fn new(config: Config, system: System) -> Self {
-        // Job issuer URLs are entered by organization admins, so apply the same rule as on entry: plain HTTP needs an
-        // allowed network.
+        // Organization admins enter the job issuers' URLs, so plain HTTP needs an allowed network here too.
         let unresolved = if system.egress().is_empty() { Unresolved::AllowHttps } else { Unresolved::Allow };
         let code_hosts = Connections::new(system.egress(), Proxies::from_env(), unresolved);
         Self {

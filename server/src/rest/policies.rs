@@ -57,8 +57,7 @@ async fn list(
 
 /// Create a policy
 ///
-/// The policy is inactive until you bind it. Refer to members, teams and org roles by id or name. Needs
-/// `policies.manage`.
+/// Inactive until you bind it. Refer to members, teams and org roles by id or name. Needs `policies.manage`.
 #[utoipa::path(post, path = "/approval-policies", tag = "Approval policies", params(IdempotencyHeader),
     responses((status = 201, description = "The policy", body = PolicyView)))]
 async fn create(

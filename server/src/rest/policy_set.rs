@@ -30,8 +30,7 @@ struct How {
     #[serde(default)]
     #[param(required = false)]
     prune: bool,
-    /// The `base` of a plan. If policies or bindings have changed since that plan, the response is 409 and nothing
-    /// changes.
+    /// The `base` of a plan. If policies or bindings have changed since, the response is 409 and nothing changes.
     base: Option<Digest>,
     /// The reason for the change. Policies can require one.
     #[serde(default, deserialize_with = "governance::machine_text::reason_in_query")]
@@ -73,9 +72,8 @@ async fn plan(
 /// Apply a policy file
 ///
 /// Updates the organization to match the file: creates and updates policies, archives policies that aren't in the file,
-/// and replaces all bindings. Either all changes take effect, or none do. Needs `policies.manage`, and `requests.open`
-/// if bindings or bound policies change. If policies require approval for a change, all changes wait for approval in
-/// one request.
+/// and replaces all bindings. The update is atomic. Needs `policies.manage`, and `requests.open` if bindings or bound
+/// policies change. If any change requires approval, all changes wait for approval in one request.
 #[utoipa::path(put, path = "/policy-set", tag = "Policy set", params(How, IdempotencyHeader), responses(
     (status = 200, description = "Policies and bindings match the file", body = Gated),
     (status = 202, description = "A request for this is waiting for approval", body = Gated)))]

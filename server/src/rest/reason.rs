@@ -1,5 +1,4 @@
-//! Request bodies and query parameters that carry the reason for a change that can require approval. Endpoints use them
-//! if they have no other input.
+//! Bodies and query parameters for endpoints whose only input is the reason for a change that can require approval.
 
 use governance::payload::Digest;
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,5 @@
-//! REST endpoints for pipeline identities:
-//!
-//! - `/service-accounts`: the accounts that pipelines act as
-//! - `/code-host-names`: the caller's usernames at GitHub and GitLab
-//! - `/code-host-ids`: the ids that are pinned to the names in ID tokens
+//! REST endpoints for pipeline identities: `/service-accounts`, the caller's GitHub and GitLab usernames
+//! (`/code-host-names`), and the ids that are pinned to the names in ID tokens (`/code-host-ids`).
 
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -169,8 +166,7 @@ async fn reset_id(
 
 /// Show your GitHub and GitLab usernames
 ///
-/// If a job started under one of these names opens a request, you count as the requester. API tokens can't use this
-/// endpoint.
+/// You count as the requester for jobs started under these names. API tokens can't use this endpoint.
 #[utoipa::path(get, path = "/code-host-names", tag = "Session",
     responses((status = 200, description = "Your names", body = CodeHostNames)))]
 async fn names(

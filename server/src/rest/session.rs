@@ -1,5 +1,4 @@
-//! REST endpoints under `/session`: cookie login and logout, step-up confirmation, tokens for pipeline jobs, and the
-//! caller's identity.
+//! REST endpoints under `/session`: login, logout, identity confirmation, job tokens and the current user.
 
 use app::session::{Given, Visit};
 use axum::extract::State;
@@ -142,9 +141,8 @@ async fn confirm(
 ///
 /// Exchanges the ID token of a GitHub Actions or GitLab job for an API token. A service account must trust the job's
 /// repository, branch and environment. The ID token must have this server's URL as its audience, and works once. The
-/// API token lasts an hour, or as long as the ID token if that's longer. For requests opened with the API token, the
-/// member who started the job counts as the requester. After many failed attempts from one IP address, further failures
-/// return 429.
+/// API token lasts an hour, or as long as the ID token if that's longer. The member who started the job counts as the
+/// requester of its requests. After many failures from one IP address, further failures return 429.
 #[utoipa::path(post, path = "/session/pipeline", tag = "Session", security(()),
     responses((status = 201, description = "The API token", body = PipelineSession)))]
 async fn sign_in_job(
@@ -160,8 +158,7 @@ async fn sign_in_job(
             Wanted { organization: body.organization.as_deref(), service_account: body.service_account.as_deref() };
         Ok::<_, Problem>(job::sign_in(&system, &claims, until, wanted).await?)
     };
-    // Only failures count toward the rate limit, because valid jobs can share an IP address with a job that keeps
-    // failing.
+    // Rate-limit only failures, because valid jobs can share an IP address with a job that keeps failing.
     match exchanged.await {
         Ok(session) => Ok(created("/session", session)),
         Err(problem) => Err(job::attempt(&system, visit.address()).map_or_else(Problem::from, |()| problem)),

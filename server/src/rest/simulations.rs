@@ -19,9 +19,8 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 /// Simulate a request
 ///
 /// See what would happen if a member requested an action and got the given reviews: whether each policy applies and
-/// why, who can approve, the result, and the fewest people who could complete the request. Real requests are evaluated
-/// by the same code. Nothing is saved. Needs `requests.open` or `policies.manage`. API tokens also need the scope
-/// `requests.read`.
+/// why, who can approve, the result, and the fewest people who could complete it. Real requests use the same logic.
+/// Nothing is saved. Needs `requests.open` or `policies.manage`. API tokens also need the scope `requests.read`.
 #[utoipa::path(post, path = "/simulations", tag = "Simulations",
     responses((status = 200, description = "The result", body = SimulationView)))]
 async fn simulate(

@@ -1,5 +1,4 @@
-//! REST endpoints under `/single-sign-on`: rules for joining without an invitation, mappings from provider groups to
-//! teams and org roles, and SCIM tokens.
+//! REST endpoints under `/single-sign-on`: rules for joining, mappings of provider groups, and SCIM tokens.
 
 use axum::extract::State;
 use axum::http::StatusCode;

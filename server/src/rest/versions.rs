@@ -95,8 +95,7 @@ struct Pair {
 
 /// Compare two versions of a policy
 ///
-/// Shows which fields differ, and whether the new version is weaker or stronger for the resources that the policy is
-/// bound to, with an example.
+/// Shows which fields differ, and whether the new version is weaker or stronger where it applies, with an example.
 #[utoipa::path(get, path = "/approval-policies/{id}/comparison", tag = "Approval policies", params(Pair),
     responses((status = 200, description = "The differences", body = ComparisonView)))]
 async fn compare(

@@ -61,8 +61,7 @@ impl<S: Send + Sync> FromRequest<S> for Body {
 pub struct Answer(pub Value);
 
 impl Answer {
-    /// Builds a list response with one page out of `total` resources. `start` is the 1-based index of the page's first
-    /// resource.
+    /// Builds a list response for one page of `total` resources. `start` is the 1-based index of its first resource.
     pub fn list(resources: &[Value], total: usize, start: usize) -> Self {
         Self(json!({
             "schemas": ["urn:ietf:params:scim:api:messages:2.0:ListResponse"],

@@ -1,5 +1,4 @@
-//! Parses and evaluates SCIM filters, such as `userName eq "ana"`, and attribute paths, such as `emails[type eq
-//! "work"].value`.
+//! Parses and evaluates SCIM filters (`userName eq "ana"`) and attribute paths (`emails[type eq "work"].value`).
 
 use std::cmp::Ordering;
 

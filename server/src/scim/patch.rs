@@ -1,5 +1,4 @@
-//! Parses and applies SCIM PATCH requests. All operations are parsed before any is applied, and either all take effect
-//! or none do.
+//! SCIM PATCH requests. All operations are parsed first, and then applied atomically.
 
 use std::collections::HashSet;
 

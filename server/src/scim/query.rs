@@ -10,8 +10,7 @@ use super::schema::{Schema, items};
 
 pub const LARGEST_PAGE: usize = 1000;
 
-/// The maximum number of paths in `attributes` or `excludedAttributes`. Each path is compared with every attribute of
-/// every resource in the response.
+/// Limits `attributes` and `excludedAttributes`, because each path is compared with every attribute in the response.
 const MAX_PATHS: usize = 200;
 
 /// Parameters from the URL's query string, or from the body of a `.search` request.

@@ -74,8 +74,7 @@ impl Page {
     }
 }
 
-/// Returns an indexed lookup that narrows down the filter, if there is one. Providers look up each resource before they
-/// send it, so these lookups must be fast.
+/// Returns an indexed lookup for the filter, if possible. Providers look up each resource before they send it.
 fn indexed<'a>(filter: &'a Filter, schema: &Schema) -> Option<Lookup<'a>> {
     filter.equalities().into_iter().find_map(|(name, value)| match (name, value.as_str()?) {
         ("id", text) => Some(Lookup::Id(id(text))),

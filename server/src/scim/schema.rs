@@ -1,5 +1,4 @@
-//! The SCIM attributes that Countersign stores. These schemas drive the parsing of bodies, filters and patches, and
-//! `/Schemas` lists them.
+//! The SCIM attributes that Countersign stores, used to parse bodies, filters and patches, and listed at `/Schemas`.
 
 use serde_json::Value;
 use service::Error;

@@ -6,8 +6,7 @@ use serde_json::{Map, Value};
 
 use super::Failure;
 
-/// Google needs special handling, because it reports an email address as verified even if the address has since changed
-/// owners.
+/// Google is a special case, because it reports an email address as verified even after the address changes owners.
 pub(super) const GOOGLE: &str = "https://accounts.google.com";
 
 /// The fields that can hold a group's name, if the provider sends groups as objects.
@@ -41,8 +40,7 @@ impl Claims {
         self.has("email") && (self.has("email_verified") || self.has("xms_edov"))
     }
 
-    /// Fills in missing claims from `others`. The email address and its verification status always come from the same
-    /// source.
+    /// Fills in missing claims from `others`. The email and its verification status always come from one source.
     #[must_use]
     pub(super) fn with(mut self, others: Self) -> Self {
         if others.has("email") && !self.has_address() {
@@ -59,8 +57,7 @@ impl Claims {
         self.all.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
     }
 
-    /// Returns the email address and whether it's verified. Addresses in `verified_domains` count as verified, because
-    /// the administrator vouches for them.
+    /// Returns the email address and whether it's verified. Addresses in `verified_domains` always count as verified.
     pub(super) fn email(&self, issuer: &str, verified_domains: &[String]) -> (String, bool) {
         let is_vouched_for = |email: &str| {
             email.rsplit_once('@').is_some_and(|(_, domain)| verified_domains.contains(&domain.trim().to_lowercase()))
@@ -109,8 +106,7 @@ impl Claims {
             Some(Value::Array(groups)) => {
                 Ok(groups.iter().map(names).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
             }
-            // Nested lists, such as Keycloak's `{ "roles": […] }`, mean that the configured path stops one level too
-            // early.
+            // Nested lists, such as Keycloak's `{ "roles": […] }`, mean that the configured path is too short.
             Some(Value::Object(groups))
                 if groups.values().any(|inner| inner.is_array() || inner["roles"].is_array()) =>
             {
@@ -126,8 +122,7 @@ impl Claims {
         }
     }
 
-    /// Returns whether the provider omitted the groups, either as a distributed claim (OpenID Connect Core, section
-    /// 5.6.2) or with Entra ID's `hasgroups`.
+    /// Returns whether the groups are a distributed claim (OpenID Connect Core 5.6.2), or Entra ID omitted them.
     fn leaves_out(&self, claim: &str) -> bool {
         self.all.get("_claim_names").is_some_and(|names| names.get(claim).is_some())
             || claim == "groups" && self.all.get("hasgroups").is_some_and(|has| has == true || has == "true")

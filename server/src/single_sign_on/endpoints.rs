@@ -86,8 +86,7 @@ impl Endpoints<'_> {
         if !answer.status().is_success() {
             return Err(Failure::Away(format!("its user info answers with {}", answer.status())));
         }
-        // A signed response arrives over the same connection as a plain one, so checking its signature would add no
-        // security.
+        // Skip the signature check: a signed response arrives over the same connection as a plain one.
         let signed = || Jwt::parse(str::from_utf8(answer.body()).ok()?.trim()).ok().map(|token| token.claims);
         let claims = serde_json::from_slice(answer.body()).ok().or_else(signed);
         claims.map(Some).ok_or_else(|| Failure::Settings("its user info is no JSON object".to_owned()))

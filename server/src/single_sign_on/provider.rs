@@ -1,5 +1,4 @@
-//! The OpenID Connect authorization code flow with one provider: builds the login URL, verifies the callback, and
-//! builds the logout URL.
+//! The OpenID Connect authorization code flow with one provider: login URL, callback verification and logout URL.
 
 use std::time::Duration;
 
@@ -78,8 +77,7 @@ impl Answer {
 pub struct Identified {
     pub identity: Identity,
     pub token: String,
-    /// The time of the user's last login at the provider, if the provider reports it. A provider can reuse a session
-    /// that is days old.
+    /// The time of the user's last login at the provider, if reported. A provider's session can be days old.
     pub authenticated_at: Option<Timestamp>,
 }
 
@@ -169,8 +167,7 @@ impl Provider {
         Ok(Identified { identity, token: tokens.id_token, authenticated_at })
     }
 
-    /// Checks that an ID token was issued by this provider, for this client and this authorization request, and is
-    /// still valid.
+    /// Checks an ID token's issuer, audience, signature, validity period and nonce.
     async fn verify(
         &self,
         token: &Jwt,
@@ -182,8 +179,7 @@ impl Provider {
         if token.text("iss") != Some(issuer) {
             return Err(InvalidToken::Issuer(token.text("iss").unwrap_or_default().to_owned()).into());
         }
-        // Zitadel always adds its project as a second audience. `azp` then names the client that the token was issued
-        // to.
+        // Zitadel always adds its project as a second audience. `azp` then names the token's client.
         let (audiences, issued_to) = (token.audiences(), token.text("azp"));
         let is_ours = if token.has("azp") { issued_to == Some(client_id) } else { audiences.len() == 1 };
         if !is_ours || !audiences.contains(&client_id.as_str()) {

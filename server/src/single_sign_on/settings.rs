@@ -116,8 +116,7 @@ fn by_flags(settings: &SingleSignOn) -> Result<Option<ProviderSettings>, BadSign
     }))
 }
 
-/// Returns the trimmed setting unless it's blank. Scripts and Compose files often pass an unset value as an empty
-/// string.
+/// Returns the trimmed setting unless it's blank. Scripts and Compose files often pass unset values as blanks.
 fn given(text: &Option<String>) -> Option<String> {
     text.as_deref().map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned)
 }

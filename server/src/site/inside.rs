@@ -13,8 +13,7 @@ use tower_http::services::fs::{Backend, File, Metadata};
 // Defines `NAME` (the file name prefix of the styles, script and wasm), `HAS_WASM` and `FILES`.
 include!(concat!(env!("OUT_DIR"), "/site.rs"));
 
-/// The path, modification time in Unix seconds, and contents of each embedded file. The generated code uses this type
-/// name.
+/// The path, modification time in Unix seconds, and contents of each embedded file.
 pub type Files = &'static [(&'static str, u64, &'static [u8])];
 
 /// A `ServeDir` backend that reads files from memory.

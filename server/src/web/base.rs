@@ -126,8 +126,7 @@ fn part(path: &str, json: &str) -> String {
     html.and_then(|html| serde_json::to_string(&html)).unwrap_or_else(|_| json.to_owned())
 }
 
-/// Adds the base path to a page's links. Also passes the base path to scripts, because the wasm calls server functions
-/// itself.
+/// Adds the base path to a page's links, and passes it to the wasm, which calls server functions itself.
 fn page(path: &str, html: &str) -> String {
     let mut page = String::with_capacity(html.len() + html.len() / 16);
     let mut rest = html;
@@ -142,8 +141,7 @@ fn page(path: &str, html: &str) -> String {
             page.push_str(&format!(r#" data-base="{path}">"#));
         } else if TEXTS.contains(&name) {
             let (text, after) = rest.split_at(rest.find(&format!("</{name}")).unwrap_or(rest.len()));
-            // Leptos's hydration script passes the site root (an empty string) and the asset folder as arguments.
-            // Replace the root.
+            // Leptos's hydration script passes an empty site root before the asset folder. Replace that root.
             let text = if name == "script" {
                 text.replace(r#"("", "pkg""#, &format!(r#"("{path}", "pkg""#))
             } else {
@@ -162,8 +160,7 @@ fn reference(path: &str, html: &str) -> String {
     page(path, html).replace("<code>/api/v1</code>", &format!("<code>{path}/api/v1</code>"))
 }
 
-/// Returns the byte offset just past the tag at the start of `text`, or 1 if the leading `<` doesn't start an opening
-/// tag.
+/// Returns the byte length of the tag at the start of `text`, or 1 if the `<` doesn't start an opening tag.
 fn end_of_tag(text: &str) -> usize {
     if !text[1..].starts_with(|char: char| char.is_ascii_alphabetic()) {
         return 1;

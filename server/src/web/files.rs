@@ -68,8 +68,7 @@ pub fn public(options: &LeptosOptions, missing: MethodRouter) -> MethodRouter {
     guarded(ServeDir::new(root), links.collect(), missing)
 }
 
-/// Adds cache and CSP headers to public files. `versioned_urls` are the file URLs, with versions, that this server's
-/// pages link to.
+/// Adds cache and CSP headers to public files. `versioned_urls` are the URLs that this server's pages link to.
 fn guarded<B: Backend>(
     files: ServeDir<DefaultServeDirFallback, B>,
     links: HashSet<String>,

@@ -31,8 +31,7 @@ pub async fn take(session: &Session) -> Flash {
 }
 
 async fn remove(session: &Session) -> Result<Option<Flash>, Error> {
-    // Check first, because `remove` marks the session as modified and causes a database write. Most pages have no
-    // flash.
+    // Check first, because `remove` always causes a database write, and most pages have no flash.
     if session.get_value(KEY).await?.is_none() {
         return Ok(None);
     }

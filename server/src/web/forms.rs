@@ -1,8 +1,7 @@
 //! Handles posts to server functions, from scripts and from plain HTML forms.
 //!
-//! A script gets the server function's response. A plain form gets a 303 redirect. On success, it goes to the location
-//! that the server function chose. On failure, it goes back to the form's page, and the submitted values are stored in
-//! the session.
+//! A script gets the server function's response. A plain form gets a 303 redirect: on success to the location that the
+//! function chose, and on failure back to its page, with the submitted values stored in the session.
 
 use app::form::{Done, Flash, Refusal};
 use app::session::Visit;
@@ -62,8 +61,8 @@ pub async fn submit(visit: Visit, session: Session, cookies: Cookies, request: R
         flash::put(&session, &left).await;
     }
     match (plain, refused) {
-        // Don't save a script's post for after the login. Scripts only post previews, which could overwrite the saved
-        // form itself.
+        // Don't save a script's post as an unsent form. Scripts only post previews, which could overwrite the real
+        // form.
         (false, Some(refused)) if refused.status == 401 => refuse(&logged_out()),
         (false, _) => response,
         (true, None) => finished(response, &back),

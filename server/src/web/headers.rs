@@ -9,8 +9,7 @@ use axum::response::Response;
 use crate::config::Config;
 
 const ALWAYS: [(HeaderName, &str); 6] = [
-    // This default applies to responses other than pages, which don't need to load anything. Pages set their own
-    // policy.
+    // Pages set their own policy. Other responses don't need to load anything.
     (header::CONTENT_SECURITY_POLICY, "default-src 'none'; frame-ancestors 'none'"),
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     (header::X_FRAME_OPTIONS, "DENY"),

@@ -14,8 +14,7 @@ use super::forms;
 use crate::rest::problem::Problem;
 use crate::sessions;
 
-/// Fails the request early if an outage prevents loading its session. Otherwise, every later query would wait for the
-/// database again.
+/// Fails the request if an outage prevents loading its session, so later queries don't each wait for the database.
 pub async fn look_first(session: Session, request: Request, next: Next) -> Response {
     if session.get_value(Who::KEY).await.is_err() && sessions::outage().is_some() {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();

@@ -44,8 +44,7 @@ pub async fn show(
     render(&session, &cookies, request, provide, move || app::shell::shell(options.clone())).await
 }
 
-/// Pages whose filters are in the query string. On other pages, empty parameters must stay, because their position can
-/// matter.
+/// Pages with filters in the query string. Other pages keep empty parameters, because their position can matter.
 const FILTERED: [&str; 4] = ["/approvals", "/audit", "/break-glass", "/settings/members"];
 
 /// Returns the URL of a filtered page without its empty parameters, or `None` if it has none. Filter forms submit their
@@ -61,8 +60,7 @@ fn without_empty(uri: &Uri) -> Option<String> {
     Some(if kept.is_empty() { path.to_owned() } else { format!("{path}?{kept}") })
 }
 
-/// Renders a complete document. Its Leptos context has the flash, the user's theme and shortcut settings, and anything
-/// that `provide` adds.
+/// Renders a complete document, with the flash, the user's settings and the values from `provide` in its context.
 pub async fn render<V: IntoView + 'static>(
     session: &Session,
     cookies: &Cookies,
@@ -111,8 +109,7 @@ async fn without_idle_scripts(response: Response) -> Response {
     Response::from_parts(parts, Body::from(html))
 }
 
-/// Adds a timeout to Leptos's wait for an idle browser before it starts the wasm. Chromium sometimes never fires the
-/// idle callback.
+/// Limits how long Leptos waits for an idle browser before hydrating. Chromium sometimes never reports idle.
 fn with_hydration_timeout(html: &str) -> String {
     html.replacen("requestIdleCallback(c)", "requestIdleCallback(c, { timeout: 200 })", 1)
 }
@@ -120,8 +117,7 @@ fn with_hydration_timeout(html: &str) -> String {
 /// Removes the output of `HydrationScripts` (from its first preload link to the end of its script), and the resource
 /// data that Leptos appends after the document.
 ///
-/// With `keep_links`, the preload links stay inside a `<template>`, where they load nothing. `public/prefetch-wasm.js`
-/// reads them.
+/// With `keep_links`, the preload links stay in an inert `<template>`, for `public/prefetch-wasm.js` to read.
 fn strip_scripts(html: &str, keep_links: bool) -> String {
     let document = html.find("</html>").map_or(html, |end| &html[..end + "</html>".len()]);
     let cut = document.find("<link rel=\"modulepreload\"").and_then(|start| {

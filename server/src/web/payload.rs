@@ -18,11 +18,9 @@ pub struct Which {
     side: Option<String>,
 }
 
-/// Handles `GET /approvals/{id}/payload`. Returns the exact bytes that the digest covers: text as submitted, or JSON in
-/// canonical form. With `?side=before`, returns the previous version.
-///
-/// The response is always a plain-text attachment, so that browsers never render it as a page. Users who can't see the
-/// request get 404.
+/// Handles `GET /approvals/{id}/payload`. Returns the bytes that the digest covers (text as submitted, JSON in
+/// canonical form), or the previous version with `?side=before`. The response is always a plain-text attachment, so
+/// that browsers never render it as a page. Users who can't see the request get 404.
 pub async fn download(
     visit: Visit,
     Path(id): Path<String>,

@@ -254,8 +254,7 @@ async fn keep(session: &Session, attempt: Attempt) -> Result<(), Refused> {
     session.insert(Attempt::KEY, attempts).await.map_err(internal)
 }
 
-/// Removes and returns the pending login for `state`, unless it has expired. The removal is saved immediately, so each
-/// `state` works only once.
+/// Removes the pending login for `state`, so that it works only once, and returns it unless it has expired.
 async fn take(session: &Session, state: &str, now: Timestamp) -> Option<Attempt> {
     let mut attempts: Vec<Attempt> = session.get(Attempt::KEY).await.ok()??;
     let place = attempts.iter().position(|attempt| attempt.question.state == state)?;

@@ -1,5 +1,4 @@
-//! The theme setting: light, dark or the system's. It's stored in a cookie, so that the first paint uses the right
-//! theme.
+//! The theme setting (light, dark or system), stored in a cookie so that the first paint uses the right theme.
 
 use app::components::shell::Theme;
 use app::page::local;
@@ -20,8 +19,7 @@ pub struct Choice {
     return_to: String,
 }
 
-/// Handles `POST /theme` by saving the setting and redirecting back. Any value other than light or dark selects the
-/// system theme.
+/// Handles `POST /theme` by saving the setting and redirecting back. Unknown values select the system theme.
 pub async fn choose(cookies: Cookies, Form(choice): Form<Choice>) -> Redirect {
     let theme = Theme::from_key(&choice.theme);
     let lasts = if theme == Theme::System { Duration::ZERO } else { Duration::days(365) };

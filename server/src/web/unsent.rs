@@ -1,5 +1,4 @@
-//! Saves forms that a user submits after their session has expired, and restores them after the next login. The forms
-//! are stored in the browser's anonymous session.
+//! Saves forms that are submitted after a session expires, and restores them when the user logs in again.
 
 use app::Refused;
 use app::form::{Refusal, Unsent};

@@ -115,8 +115,7 @@ impl<R: Clone + Ord, M> InFlight<R, M> {
         !self.is_busy(receiver) && self.calls.len() < self.limits.max_in_flight && active() < self.limits.max_active
     }
 
-    /// Returns whether the receiver has reached its limit of concurrent calls. Polls skip a busy receiver, so that its
-    /// backlog can't crowd out others.
+    /// Returns whether the receiver is at its call limit. Polls skip it then, so its backlog can't crowd out others.
     fn is_busy(&self, receiver: &R) -> bool {
         let share = if self.calls.len() < self.limits.max_shared { self.limits.max_per_receiver } else { 1 };
         self.per_receiver.get(receiver).is_some_and(|calls| *calls >= share)

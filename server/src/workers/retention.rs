@@ -16,8 +16,7 @@ pub async fn run(system: &System, exports: Option<&Path>) -> Result<(), Error> {
     if retention::outdated(system).await?.is_none() {
         return Ok(());
     }
-    // Lock the folder. Otherwise, another server that shares it could overwrite an export whose payloads are already
-    // removed.
+    // Another server that shares the folder could otherwise overwrite an export whose payloads are already removed.
     let _turn = match exports.map(take_turn).transpose()? {
         Some(None) => return Ok(()),
         turn => turn,

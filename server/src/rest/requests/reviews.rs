@@ -19,10 +19,9 @@ pub(super) fn routes() -> OpenApiRouter<AppState> {
 
 /// Approve or reject
 ///
-/// API tokens can't review. Each member can review a request once. If a newer request replaces this one, approving it
-/// returns 409 until you send the newer request's number as `supersededBy`. If you're someone's delegate, you can
-/// decide for them with `onBehalfOf`. You need `requests.review`, unless a policy names you, your team or your org
-/// role.
+/// API tokens can't review. Each member can review a request once. If a newer request replaces this one, approving
+/// returns 409 until you send the newer request's number as `supersededBy`. A delegate can decide for someone else with
+/// `onBehalfOf`. You need `requests.review`, unless a policy names you, your team or your org role.
 #[utoipa::path(post, path = "/requests/{id}/reviews", tag = "Requests",
     responses((status = 201, description = "The request after the review", body = RequestView)))]
 async fn review(

@@ -35,8 +35,7 @@ struct WaitParams {
     /// immediately, so you never miss a change.
     #[serde(rename = "while")]
     known: Option<StateName>,
-    /// With `wait`: the last number of reviews that you saw. If the number has changed since, the call returns
-    /// immediately.
+    /// With `wait`: the last number of reviews that you saw. If it has changed, the call returns immediately.
     reviews: Option<usize>,
 }
 

@@ -1,4 +1,4 @@
-//! On whose behalf a verb acts.
+//! The authenticated caller of an operation, and checks of its token scopes.
 
 use crate::Error;
 use governance::event::Actor;
@@ -7,41 +7,39 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::Viewer;
 use governance::{Confirmation, Permission};
 
-/// An authenticated member of one organization, in person or through an API token, or a service account through one.
+/// An authenticated member of one organization, signed in or using an API token, or a service account using a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
     pub organization: OrganizationId,
     pub member: MemberId,
-    /// The member's name.
     pub name: String,
     pub token: Option<TokenCaller>,
-    /// Whether they read the answer on a page, where they can be asked if they want to go on.
+    /// Whether the caller is using a web page, which can prompt for confirmation.
     pub on_page: bool,
-    /// With which second factor they proved lately that it's them, if they did.
+    /// The caller's recent second-factor confirmation, if any.
     pub confirmed: Option<Confirmation>,
 }
 
-/// The token through which a caller acts.
+/// The API token that authenticated a caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TokenCaller {
     pub id: TokenId,
     pub scopes: Vec<TokenScope>,
-    /// The names by which the member who started the job is known, where an ID token proved them.
+    /// The names of the member who started the CI job, if an ID token proved them.
     pub started_by: Option<Vec<String>>,
 }
 
 impl Caller {
-    /// Who the events name.
+    /// Returns the actor to record in events.
     pub fn actor(&self) -> Actor {
         Actor::Member { id: self.member, token: self.token.as_ref().map(|token| token.id) }
     }
 
-    /// Who looks at a request.
     pub fn viewer(&self) -> Viewer {
         Viewer { member: self.member, token: self.token.is_some() }
     }
 
-    /// Asks for a scope where the caller is a token; a member in person has no scopes to lack.
+    /// Requires a token to have the `needed` scope. Callers without a token always pass.
     pub fn scope(&self, needed: TokenScope) -> Result<(), Error> {
         match &self.token {
             Some(token) if !token.scopes.contains(&needed) => {
@@ -51,7 +49,7 @@ impl Caller {
         }
     }
 
-    /// Refuses tokens: what only a person may do.
+    /// Rejects callers that use a token. `action` describes the operation in the error message.
     pub fn in_person(&self, what: &str) -> Result<(), Error> {
         match self.token {
             Some(_) => Err(Error::TokenForbidden(t!(errors.tokens_cannot, action = what))),
@@ -59,8 +57,8 @@ impl Caller {
         }
     }
 
-    /// Asks for the scope that lets a token use a permission of its owner. Whether the owner holds
-    /// the permission is checked in the transaction, by [`crate::store::Tx::authorize`].
+    /// Requires the scope that lets a token use its owner's `permission`. [`crate::store::Tx::authorize`] checks inside
+    /// the transaction that the owner has the permission.
     pub(crate) fn scope_for(&self, permission: Permission) -> Result<(), Error> {
         match permission {
             Permission::RequestsOpen => self.scope(TokenScope::RequestsOpen),

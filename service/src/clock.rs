@@ -1,42 +1,39 @@
-//! The one home of the clock.
+//! The service's only source of the current time.
 
 use chrono::{SubsecRound, TimeDelta, Utc};
 use governance::Timestamp;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Tells the time. Databases keep microseconds, so it tells no more.
+/// A source of the current time. Timestamps have microsecond precision, to match the databases.
 pub trait Clock: Send + Sync + std::fmt::Debug {
-    /// Now.
     fn now(&self) -> Timestamp;
 }
 
-/// The machine's clock.
+/// The operating system's clock.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SystemClock;
 
 impl Clock for SystemClock {
-    #[allow(clippy::disallowed_methods, reason = "the clock's one home")]
+    #[allow(clippy::disallowed_methods, reason = "the only place that reads the system time")]
     fn now(&self) -> Timestamp {
         Utc::now().trunc_subsecs(6)
     }
 }
 
-/// A clock that stands still until it is moved: for tests and for made-up histories.
+/// A clock that only moves when it's set or advanced, for tests and generated histories.
 #[derive(Clone, Debug)]
 pub struct SetClock(Arc<Mutex<Timestamp>>);
 
 impl SetClock {
-    /// A clock that shows `at`.
+    /// Creates a clock that is stopped at the given time.
     pub fn at(at: Timestamp) -> Self {
         Self(Arc::new(Mutex::new(at)))
     }
 
-    /// Moves it on.
     pub fn advance(&self, by: TimeDelta) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) += by;
     }
 
-    /// Sets it.
     pub fn set(&self, at: Timestamp) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = at;
     }

@@ -1,19 +1,18 @@
-//! Moves an installation to another database: all that is in one is copied to the other, or nothing.
+//! Copies an installation to another database in a single transaction.
 
 use crate::Error;
 use crate::store::{Store, audit, copy, organizations};
 
-/// Copies everything to a migrated database without data, and verifies the audit log there before it lasts. Nobody may
-/// use either of the two meanwhile: what is written to the first is not in the second. Gives how many rows there are.
+/// Copies all data to a migrated, empty database, and verifies the copied audit log before committing. Returns the
+/// number of rows. Neither database can be in use meanwhile, because concurrent writes to the source aren't copied.
 ///
-/// # Errors
-/// [`Error::Conflict`] where there is data in the target, or the audit log isn't there as it was.
+/// Fails with [`Error::Conflict`] if the target has data, or if the copied audit log differs from the source.
 pub async fn installation(from: &Store, to: &Store) -> Result<u64, Error> {
     let (from, to) = (from.read().await?, to.write().await?);
     let rows = copy::everything(&from, &to).await?;
     for organization in organizations::all(&to).await? {
         let Some(fault) = audit::first_fault(&to, organization).await? else { continue };
-        // A log that was broken before is copied with its fault, and stays so for all to see.
+        // A log that was already broken is copied unchanged, so that its fault stays visible.
         if audit::first_fault(&from, organization).await?.as_ref() != Some(&fault) {
             return Err(Error::Conflict(t!(database.audit_log_differs, fault)));
         }

@@ -1,4 +1,5 @@
-//! Every way in which a verb can end badly. No HTTP here: the doors map it to a status in one table.
+//! The errors that an operation can return. They're independent of HTTP: the server maps them to status codes in one
+//! table.
 
 use crate::store::Outage;
 use governance::impact::Impact;
@@ -8,62 +9,62 @@ use thiserror::Error;
 use tracing::{Metadata, Span};
 use uuid::Uuid;
 
-/// What went wrong.
+/// The error of a failed operation.
 #[derive(Debug, Error)]
 pub enum Error {
-    /// The rules say no.
+    /// The governance rules refuse the operation.
     #[error(transparent)]
     Refused(#[from] Refusal),
-    /// Malformed input, field by field.
+    /// Invalid input, with an error per field.
     #[error("{}", t!(errors.invalid))]
     Invalid(FieldErrors),
-    /// It does not exist, or not in the caller's organization. Holds what was looked for.
+    /// The item doesn't exist in the caller's organization. Holds the kind of item.
     #[error("{}", t!(errors.not_found, thing = .0))]
     NotFound(&'static str),
-    /// Nobody is authenticated, or no longer.
+    /// The caller isn't authenticated, or their authentication is no longer valid.
     #[error("{}", t!(errors.unauthenticated))]
     Unauthenticated,
-    /// The email address is unknown or the password is not its; nobody is told which.
+    /// The email address is unknown or the password is wrong. The caller isn't told which.
     #[error("{}", t!(errors.bad_credentials))]
     BadCredentials,
     /// The organization requires a second factor, and the member has none.
     #[error("{}", t!(errors.second_factor_missing))]
     SecondFactorMissing,
-    /// The ID token of a job isn't accepted; holds why.
+    /// A CI job's ID token was rejected. Holds the reason.
     #[error("{0}")]
     IdToken(String),
     /// The caller lacks the permission.
     #[error("{}", t!(errors.forbidden, permission = .0.key()))]
     Forbidden(Permission),
-    /// The token lacks the scope, or tokens cannot do this at all.
+    /// The token lacks a scope, or the operation isn't available to tokens.
     #[error("{0}")]
     TokenForbidden(String),
-    /// Only owners grant or take the role owner, and deactivate or reactivate one another.
+    /// Only owners can grant or revoke the owner role, and deactivate or reactivate an owner.
     #[error("{}", t!(errors.owners_only))]
     OwnersOnly,
-    /// The token acts for another member, who alone may have its secret.
+    /// The token belongs to another member, and only they can get its secret.
     #[error("{}", t!(errors.not_your_token))]
     NotYourToken,
-    /// It clashes with what is there, or with what somebody else just did.
+    /// The operation conflicts with the current state or with a concurrent change.
     #[error("{0}")]
     Conflict(String),
-    /// No longer returned, since writers wait for each other. It stays for programs that match on it.
+    /// Never returned, because writers wait for each other. Kept for programs that match on it.
     #[error("{}", t!(errors.busy))]
     Busy,
-    /// It would make policies or requests impossible, or change memberships that it doesn't name, and the caller has not
-    /// confirmed just that.
+    /// The change would make policies or requests impossible to satisfy, or affect memberships that it doesn't name.
+    /// The caller must confirm this exact impact.
     #[error("{}", t!(errors.unconfirmed, impact = .0.says()))]
     Unconfirmed(Impact),
-    /// Too many attempts; holds the seconds to wait.
+    /// Too many attempts. Holds the seconds to wait.
     #[error("{}", t!(errors.too_many_attempts, count = *.0))]
     TooMany(u64),
-    /// An API token was used too often; holds the seconds to wait.
+    /// An API token exceeded its rate limit. Holds the seconds to wait.
     #[error("{}", t!(errors.rate_limited, count = *.0))]
     RateLimited(u64),
-    /// The database can't do its work for now.
+    /// The database is temporarily unavailable.
     #[error(transparent)]
     Unavailable(#[from] Outage),
-    /// Our fault. The text is for the log, never for the caller.
+    /// A server-side failure. The details are for the log, never for the caller.
     #[error("{}", t!(errors.internal))]
     Internal(#[source] InternalError),
 }
@@ -75,20 +76,21 @@ impl From<FieldErrors> for Error {
 }
 
 impl Error {
-    /// One field that cannot be accepted.
+    /// Creates an [`Error::Invalid`] for a single field.
     pub fn field(field: &str, message: impl Into<String>) -> Self {
         Self::Invalid(FieldErrors::one(field, message))
     }
 
-    /// Creates an internal error that remembers its cause, the calling line and the running operation. For a `Result`, use
-    /// [`OrInternal::or_internal`]: `map_err(Error::internal)` would remember a line of the standard library.
+    /// Creates an internal error that captures its cause, the calling line and the running operation. For a `Result`,
+    /// use [`OrInternal::or_internal`], because `map_err(Error::internal)` would capture a line of the standard
+    /// library.
     #[track_caller]
     pub fn internal(cause: impl Into<Cause>) -> Self {
         let (location, operation) = (Location::caller(), Span::current().metadata());
         Self::Internal(InternalError { cause: cause.into(), location, operation })
     }
 
-    /// Logs the error with its causes and its origin, and returns the id under which an operator finds that line.
+    /// Logs the error with its causes and origin, and returns the ID by which an operator can find the log line.
     pub fn log(&self, message: &str) -> Uuid {
         let id = Uuid::now_v7();
         let internal = if let Self::Internal(internal) = self { Some(internal) } else { None };
@@ -103,7 +105,7 @@ impl Error {
         id
     }
 
-    /// Joins the chain of causes into one line, the outermost first. It's for operators, never for callers.
+    /// Joins the chain of causes into one line, outermost first. Show the result only to operators, never to callers.
     pub fn causes(&self) -> String {
         let first: &dyn std::error::Error = if let Self::Internal(internal) = self { internal } else { self };
         let causes = std::iter::successors(first.source(), |cause| cause.source()).map(ToString::to_string);
@@ -138,7 +140,7 @@ impl std::error::Error for InternalError {
     }
 }
 
-/// Turns any error into an [`Error::Internal`] that remembers the calling line.
+/// Turns any error into an [`Error::Internal`] that captures the calling line.
 pub trait OrInternal<T> {
     fn or_internal(self) -> Result<T, Error>;
 }
@@ -146,7 +148,7 @@ pub trait OrInternal<T> {
 impl<T, E: Into<Cause>> OrInternal<T> for Result<T, E> {
     #[track_caller]
     fn or_internal(self) -> Result<T, Error> {
-        // Not `map_err`: a closure would hide the caller.
+        // Avoid `map_err`, because a closure would hide the caller's location.
         match self {
             Ok(value) => Ok(value),
             Err(cause) => Err(Error::internal(cause)),

@@ -1,4 +1,4 @@
-//! Checks of input that several verbs share.
+//! Input validators that several operations share. Each adds its findings to `errors` and returns the normalized value.
 
 use email_address::{EmailAddress, Options};
 use governance::fields::{self, required_line};
@@ -9,7 +9,7 @@ use governance::{FieldErrors, Place};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// An email address, in lower case: addresses that differ only in case are one.
+/// Validates an email address and lowercases it, so that addresses that differ only in case are equal.
 pub fn email(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = text.trim().to_lowercase();
     if text.is_empty() {
@@ -20,13 +20,13 @@ pub fn email(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     text
 }
 
-/// Whether a text can be an address. What can't is never looked up.
+/// Returns whether `text` is a valid email address. Invalid addresses are never looked up.
 pub fn is_email(text: &str) -> bool {
     let plain = Options::default().without_display_text().without_domain_literal();
     text.len() <= 254 && EmailAddress::parse_with_options(text, plain).is_ok()
 }
 
-/// A time zone by its IANA name; UTC when empty.
+/// Parses an IANA time zone name. An empty name means UTC.
 pub fn zone(errors: &mut FieldErrors, field: &str, text: &str) -> Tz {
     match text.trim() {
         "" => Tz::UTC,
@@ -37,14 +37,14 @@ pub fn zone(errors: &mut FieldErrors, field: &str, text: &str) -> Tz {
     }
 }
 
-/// The name of a person, a team, a role, a token or an organization.
+/// Validates the name of a person, team, role, token or organization.
 pub fn name(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = required_line(errors, field, text, 100);
     no_id(errors, field, &text);
     text
 }
 
-/// An environment's name, as conditions compare it and pipelines write it (`api/production`).
+/// Validates an environment's name. It can't contain a slash, because pipelines write targets as `api/production`.
 pub fn environment_name(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let text = required_line(errors, field, text, 63);
     if text.contains('/') {
@@ -54,7 +54,8 @@ pub fn environment_name(errors: &mut FieldErrors, field: &str, text: &str) -> St
     text
 }
 
-/// A slug that is no id. What other systems call a thing is referred to its other names.
+/// Validates a slug, which must not look like an ID. If it looks like another system's name, the error suggests an
+/// alias.
 pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     let before = errors.0.len();
     let text = fields::slug(errors, field, text);
@@ -65,10 +66,9 @@ pub fn slug(errors: &mut FieldErrors, field: &str, text: &str) -> String {
     text
 }
 
-/// More other names than this are a mistake.
 const ALIASES_MOST: usize = 50;
 
-/// Other names of a resource that is called `name`, as pipelines and other systems write them. Each stands once.
+/// Validates the aliases of the resource called `name`. Drops empty entries, duplicates and `name` itself.
 pub fn aliases(errors: &mut FieldErrors, field: &str, texts: &[String], name: &str) -> Vec<String> {
     if texts.len() > ALIASES_MOST {
         errors.add(field, t!(errors.too_many_aliases, most = ALIASES_MOST));
@@ -86,7 +86,7 @@ pub fn aliases(errors: &mut FieldErrors, field: &str, texts: &[String], name: &s
     aliases
 }
 
-/// The labels that an environment or a cluster is to have; absent leaves them as they are.
+/// Validates the labels of an environment or a cluster. `None` keeps the current labels.
 pub fn labels(errors: &mut FieldErrors, place: Place, typed: Option<&Labels>, directory: &Directory) -> Labels {
     match typed {
         Some(typed) => labels::checked(errors, "labels", typed),
@@ -94,14 +94,14 @@ pub fn labels(errors: &mut FieldErrors, place: Place, typed: Option<&Labels>, di
     }
 }
 
-/// Refuses names and slugs that could be taken for the id of something else.
+/// Rejects names and slugs that could be mistaken for an ID.
 fn no_id(errors: &mut FieldErrors, field: &str, text: &str) {
     if Uuid::try_parse(text).is_ok() {
         errors.add(field, t!(errors.looks_like_id));
     }
 }
 
-/// What the texts in a list of references stand for; the unknown is told by `says`.
+/// Resolves each reference in `texts`. An unknown one is reported as the reference followed by `error_suffix`.
 pub fn find_all<T: Ord>(
     errors: &mut FieldErrors,
     field: &str,
@@ -112,7 +112,7 @@ pub fn find_all<T: Ord>(
     named(errors, field, texts, |text| find(text).ok_or_else(|| format!("`{text}` {says}")))
 }
 
-/// What the names in a list stand for, or an error for each that stands for nothing.
+/// Resolves each name in `texts`, and reports the error that `find` returns for an unknown one.
 pub fn named<T: Ord>(
     errors: &mut FieldErrors,
     field: &str,

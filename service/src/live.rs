@@ -1,8 +1,8 @@
-//! Following what happens: what open pages are told.
+//! Live updates for open pages.
 //!
-//! The log is what is followed, by its sequence, so a reader who was away goes on where they were
-//! and misses nothing. Every member may see what happens to requests, and that something happened to
-//! break-glass sessions; other events stay with those who may read the audit log, and are not told here.
+//! Updates follow the audit log by sequence number, so a client that reconnects resumes without missing anything. Every
+//! member can see the events of requests, and that a break-glass session changed. Other events need permission to read
+//! the audit log, and aren't sent here.
 
 use crate::store::{Following, facts, log, notifications, organizations};
 use crate::{Caller, Error, OrInternal, System, requests};
@@ -10,22 +10,21 @@ use governance::event::EventKind;
 use governance::wire::live::{LiveCounts, LiveNews};
 use std::time::Duration;
 
-/// How many events are told at once: whoever missed more is told so, and looks at the page as a whole.
+/// The maximum number of events in one update. A client that missed more is told so, and reloads the page's data.
 const MOST: u64 = 100;
 
-/// How long to wait for what often comes in company, so that it is told together.
+/// The delay after a change, so that a burst of events is sent as one update.
 const TOGETHER: Duration = Duration::from_millis(150);
 
-/// The sequence of the newest event of the caller's organization.
+/// Returns the sequence number of the newest event in the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn sequence(system: &System, caller: &Caller) -> Result<i64, Error> {
     organizations::event_sequence(&system.store.read().await?, caller.organization).await
 }
 
-/// What happened after an event, and the numbers as they are.
+/// Returns the events after the sequence number `since`, and the current counts. Not available to tokens.
 ///
-/// # Errors
-/// [`Error::Unauthenticated`] where the caller is no active member any more. Tokens have no pages.
+/// Fails with [`Error::Unauthenticated`] if the caller is no longer an active member.
 #[tracing::instrument(skip_all)]
 pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNews, Error> {
     caller.in_person(t!(errors.follow_live_updates))?;
@@ -52,25 +51,27 @@ pub async fn news(system: &System, caller: &Caller, since: i64) -> Result<LiveNe
     Ok(LiveNews { last, organization, events, more, running, sessions, needed, counts: LiveCounts { waiting, unread } })
 }
 
-/// Whether a session runs from then on, or no longer.
+/// Returns whether an event of this kind starts or ends a break-glass session.
 const fn begins_or_ends(kind: EventKind) -> bool {
     matches!(kind, EventKind::BreakGlassStarted | EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired)
 }
 
-/// One reader who follows.
+/// One client's subscription to live updates.
 #[derive(Debug)]
 pub struct Follow {
     system: System,
     caller: Caller,
     following: Following,
+    /// The sequence number of the last event that the client has.
     since: i64,
     told: Option<LiveCounts>,
 }
 
 impl Follow {
-    /// Follows from an event on; from now on where none is named. The first news come at once.
+    /// Subscribes to the events after `since`, or to future events if it's `None`. The first update is returned without
+    /// waiting.
     pub async fn since(system: System, caller: Caller, since: Option<i64>) -> Result<Self, Error> {
-        // Before the log is looked at, so that nothing falls between.
+        // Subscribe before reading the log, so that no event is missed in between.
         let following = system.store.changes().follow(caller.organization);
         let since = match since {
             Some(since) => since,
@@ -79,11 +80,9 @@ impl Follow {
         Ok(Self { system, caller, following, since, told: None })
     }
 
-    /// Waits for news, for at most `patience`: then it looks all the same, since a deadline tells
-    /// nobody and other processes may be out of hearing. `None` where there are none.
-    ///
-    /// # Errors
-    /// As [`news`].
+    /// Waits up to `max_wait` for a change, and returns the update, or `None` if nothing changed. Also checks after a
+    /// timeout, because passing deadlines send no signal and signals from other processes can be lost. Fails like
+    /// [`load_update`].
     pub async fn next(&mut self, patience: Duration) -> Result<Option<LiveNews>, Error> {
         if self.told.is_some() && tokio::time::timeout(patience, self.following.changed()).await.is_ok() {
             tokio::time::sleep(TOGETHER).await;
@@ -98,11 +97,8 @@ impl Follow {
     }
 }
 
-/// Tells other processes on the same database what this one commits, and hears of what they commit.
-/// Runs until it fails; then it is to be begun anew.
-///
-/// # Errors
-/// The database cannot be reached.
+/// Exchanges commit notifications with other processes that use the same database. Runs until it fails, and must then
+/// be restarted.
 #[tracing::instrument(skip_all)]
 pub async fn relay(system: &System) -> Result<(), Error> {
     system.store.relay().await

@@ -1,6 +1,4 @@
-//! How often something may be done, counted for each key.
-//!
-//! Counts live in the process: each process of an installation has its own.
+//! Rate limiting per key. Counts are kept in memory, so each process of an installation has its own.
 
 use crate::clock::Clock;
 use governor::clock::Clock as Ticking;
@@ -11,23 +9,19 @@ use std::hash::Hash;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How many keys are remembered before those that did nothing lately are forgotten.
+/// Idle keys are evicted once the limiter holds more than this many.
 const KEYS: usize = 10_000;
 
-/// Counts by key.
+/// A rate limiter with a separate quota for each key.
 #[derive(Debug)]
 pub(crate) struct Limiter<K: Hash + Eq + Clone>(RateLimiter<K, HashMapStateStore<K>, Ticks, NoOpMiddleware<Duration>>);
 
 impl<K: Hash + Eq + Clone> Limiter<K> {
-    /// Nothing was done yet.
     pub fn new(quota: Quota, clock: Arc<dyn Clock>) -> Self {
         Self(RateLimiter::hashmap_with_clock(quota, Ticks(clock)))
     }
 
-    /// Counts once for a key.
-    ///
-    /// # Errors
-    /// It was done too often: how many seconds to wait, at least 1.
+    /// Counts one use of a key. If the quota is used up, fails with the seconds to wait, at least 1.
     pub fn count(&self, key: &K) -> Result<(), u64> {
         if self.0.len() > KEYS {
             self.0.retain_recent();
@@ -39,7 +33,7 @@ impl<K: Hash + Eq + Clone> Limiter<K> {
     }
 }
 
-/// The system's clock as the limiter reads it.
+/// Adapts the service's clock to the rate limiter's clock trait.
 #[derive(Clone, Debug)]
 struct Ticks(Arc<dyn Clock>);
 

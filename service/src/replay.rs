@@ -1,6 +1,6 @@
-//! What a policy would have done to the requests of the last days. Nothing is written.
+//! Replays a policy against recent requests to show how it would have treated them. Writes nothing.
 //!
-//! People and resources are taken as they are now; see [`governance::replay`].
+//! The replay uses the current members and resources. See [`governance::replay`].
 
 use crate::bindings::place;
 use crate::store::{Tx, facts, policies, replay};
@@ -19,11 +19,8 @@ use std::collections::BTreeSet;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
-/// Replays a version of a policy, a draft of one, or its current version: at the places where it is
-/// bound, or at others. Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] with every field that cannot be accepted.
+/// Replays a policy's current version, an earlier version or a draft, at the policy's bindings or at the resources in
+/// the body. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn of_policy(
     system: &System,
@@ -64,10 +61,7 @@ pub async fn of_policy(
     run.over(&tx, system, caller, facts).await
 }
 
-/// Replays a policy that nobody has saved, at these places or at every resource of its scope. Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::Invalid`] with every field that cannot be accepted.
+/// Replays an unsaved policy at the resources in the body, or at every resource of its scope. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn of_draft(system: &System, caller: &Caller, body: &DraftReplayBody) -> Result<ReplayView, Error> {
     let tx = system.store.read().await?;
@@ -93,8 +87,8 @@ fn days(wanted: Option<u32>) -> Result<u32, Error> {
     }
 }
 
-/// The bindings of a policy where a version of this scope can stand. A version of another scope than
-/// the policy is bound at was in force elsewhere, and nobody knows where.
+/// Returns the policy's bindings at `scope`. Fails if all its bindings have another scope, because there is no record
+/// of where a version of this scope applied.
 fn bound(policy: TemplateId, scope: Scope, facts: &Facts) -> Result<Vec<&Binding>, Error> {
     let (here, elsewhere): (Vec<_>, Vec<_>) =
         facts.policies.bindings_of(policy).partition(|binding| binding.place.scope() == scope);
@@ -108,7 +102,7 @@ fn bound(policy: TemplateId, scope: Scope, facts: &Facts) -> Result<Vec<&Binding
     }
 }
 
-/// The places that are meant; a template stands only at those of its scope.
+/// Resolves the requested resources, which must all have the policy's scope.
 fn places(given: &[PlaceBody], template: &Template, facts: &Facts) -> Result<BTreeSet<Place>, Error> {
     if given.len() > PLACES_MOST {
         return Err(Error::field("places", t!(errors.at_most, most = PLACES_MOST)));
@@ -133,14 +127,15 @@ fn places(given: &[PlaceBody], template: &Template, facts: &Facts) -> Result<BTr
     Ok(errors.or(found)?)
 }
 
-/// One replay.
+/// The parameters of one replay.
 struct Run {
     policy: Policy,
-    /// The saved version, where it is one.
+    /// The version number, or `None` for a draft.
     version: Option<u32>,
-    /// Under which id requests know the policy, if they can.
+    /// The ID by which past requests refer to the policy, or `None` if it was never saved.
     known_as: Option<TemplateId>,
     places: BTreeSet<Place>,
+    /// The number of observe-mode bindings that are left out of the replay.
     observed: usize,
     days: u32,
 }
@@ -152,7 +147,7 @@ impl Run {
         let period = replay::Period::find(tx, caller.organization, since).await?;
         let mut reader = replay::Reader::new(period, self.known_as);
         let (send, mut batches) = mpsc::channel::<Vec<Past>>(1);
-        // One batch is looked at, off the threads that serve requests, while the next one is read.
+        // Evaluate one batch on a blocking thread while the next one is loaded.
         let looking = tokio::task::spawn_blocking(move || {
             let places: Vec<Place> = self.places.iter().copied().collect();
             let tally = {

@@ -1,4 +1,4 @@
-//! Setting up a delegation for oneself.
+//! Creates a delegation for the caller.
 
 use super::tell;
 use crate::store::idempotency::{once, recall, remember};
@@ -11,13 +11,10 @@ use governance::people::{Delegation, Roster};
 use governance::wire::delegations::{DelegationBody, DelegationView};
 use governance::{FieldErrors, Timestamp};
 
-/// The most characters of a note.
 const NOTE_MOST: usize = 200;
 
-/// Lets another member approve for the caller. On its first day it begins at once.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`DelegationBody`]. Tokens never delegate.
+/// Lets another member approve for the caller. The delegation starts immediately if today is its first day. Tokens
+/// can't delegate.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -48,7 +45,6 @@ pub async fn create(
     .await
 }
 
-/// What the body says.
 fn read(body: &DelegationBody, id: DelegationId, from: MemberId, roster: &Roster) -> Result<Delegation, Error> {
     let mut errors = FieldErrors::default();
     let note = optional_text(&mut errors, "note", &body.note, NOTE_MOST);

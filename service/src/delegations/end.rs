@@ -1,4 +1,4 @@
-//! Ending delegations before their last day.
+//! Ends delegations before their last day.
 
 use super::close;
 use crate::store::{Tx, delegations, facts};
@@ -7,10 +7,10 @@ use governance::event::Actor;
 use governance::ids::{DelegationId, MemberId, OrganizationId};
 use governance::{Permission, Roster};
 
-/// Ends a delegation at once: the caller's own, one in which they approve for someone else, or with `members.manage` any.
+/// Ends a delegation immediately. Needs `members.manage`, unless the caller is the delegator or the delegate and uses
+/// no token.
 ///
-/// # Errors
-/// [`Error::NotFound`], also for one that has ended; a missing permission.
+/// Fails with [`Error::NotFound`] if the delegation has already ended.
 #[tracing::instrument(skip_all)]
 pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -25,8 +25,8 @@ pub async fn end(system: &System, caller: &Caller, id: DelegationId) -> Result<(
     tx.commit().await
 }
 
-/// Ends all in which a member has a part: who is deactivated neither approves nor lets others do it, and has to set them up
-/// anew if they come back.
+/// Ends all delegations from or to a member. Deactivated members can't approve or delegate, and must create their
+/// delegations again if they return.
 pub(crate) async fn end_of_member(
     tx: &Tx,
     system: &System,

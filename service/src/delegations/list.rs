@@ -1,4 +1,4 @@
-//! Delegations that haven't ended.
+//! Lists delegations that haven't ended.
 
 use crate::store::{Tx, delegations, facts};
 use crate::{Caller, Error, System};
@@ -10,11 +10,7 @@ use governance::wire::delegations::DelegationView;
 use governance::wire::directory::TokenScope;
 use governance::{Member, Permission};
 
-/// The caller's delegations in the order of their days: those that they set up, and those in which they approve for
-/// others. With `members.manage` everyone's.
-///
-/// # Errors
-/// A missing scope.
+/// Returns the delegations from or to the caller, sorted by date. Callers with `members.manage` get everyone's.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -24,10 +20,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<DelegationView
     seen(&tx, caller, &roster, all).await
 }
 
-/// The delegations from or to a member, in the order of their days.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the delegations from or to a member, sorted by date.
 #[tracing::instrument(skip_all)]
 pub async fn of_member(system: &System, caller: &Caller, member: MemberId) -> Result<Vec<DelegationView>, Error> {
     let tx = system.store.read().await?;
@@ -37,18 +30,18 @@ pub async fn of_member(system: &System, caller: &Caller, member: MemberId) -> Re
     Ok(unended.iter().map(|unended| DelegationView::of(&unended.delegation, &roster)).collect())
 }
 
-/// What someone has to see who sets up a delegation.
+/// The data for the page on which members manage their own delegations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnDelegations {
-    /// Those in which they have a part.
+    /// The delegations from or to the caller.
     pub delegations: Vec<DelegationView>,
-    /// The other active members, by name.
+    /// The other active members, sorted by name.
     pub people: Vec<Ref>,
     /// The names of the policies that accept delegates.
     pub policies: Vec<String>,
 }
 
-/// The caller's own delegations, and what the next one can be.
+/// Returns the caller's delegations, and the choices for creating another.
 #[tracing::instrument(skip_all)]
 pub async fn own(system: &System, caller: &Caller) -> Result<OwnDelegations, Error> {
     let tx = system.store.read().await?;

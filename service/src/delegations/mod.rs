@@ -1,5 +1,5 @@
-//! Delegations: one member approves for another who is away (docs/rules.md, section 5). People set them up for themselves,
-//! never through an API token. Both can end one, and so can members with `members.manage`.
+//! Delegations let one member approve for another who is away (docs/rules.md, section 5). People create their own,
+//! never through an API token. Either party can end a delegation, and so can members with `members.manage`.
 
 mod create;
 mod end;
@@ -18,7 +18,7 @@ use governance::event::{Actor, DelegationRef, Happening, MemberRef};
 use governance::ids::{MemberId, OrganizationId};
 use governance::people::Delegation;
 
-/// Writes the event of a delegation, without the delegator's note.
+/// Records an event about a delegation, leaving out the delegator's note.
 async fn tell(
     tx: &Tx,
     system: &System,
@@ -36,7 +36,7 @@ async fn tell(
     events::tell_of(tx, system, organization, actor, subject, told).await
 }
 
-/// Ends a delegation, `early` or because its last day is over.
+/// Ends a delegation and records the event. `early` is false if the delegation ended because its last day is over.
 async fn close(
     tx: &Tx,
     system: &System,

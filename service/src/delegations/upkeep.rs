@@ -1,5 +1,5 @@
-//! What time does to delegations: a part of [`crate::requests::upkeep`]. One is in force once its beginning is written down.
-//! That it is over counts at once, written down or not.
+//! Starts and ends delegations when their dates arrive, as part of [`crate::requests::upkeep`]. A delegation takes
+//! effect once its start is stored. It stops counting as soon as its last day is over, even before its end is stored.
 
 use super::{close, tell};
 use crate::break_glass::upkeep::FIRST_ZONE;
@@ -10,10 +10,10 @@ use governance::Timestamp;
 use governance::event::{Actor, Happening};
 use governance::zone::Tz;
 
-/// How many are looked at in one round.
+/// The maximum number of delegations to check in one round.
 const BATCH: u64 = 1_000;
 
-/// What a delegation has to do at an instant.
+/// A state change that is due for a delegation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Due {
     Begin,
@@ -31,7 +31,7 @@ impl Due {
     }
 }
 
-/// One round. What goes wrong with one delegation is logged and leaves the others alone.
+/// Runs one round. A failure with one delegation is logged and doesn't affect the others.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     let now = system.now();
@@ -46,13 +46,13 @@ pub async fn run(system: &System) -> Result<(), Error> {
     for unended in due {
         if let Err(error) = follow(system, &unended).await {
             let (id, error) = (unended.delegation.id, &error as &dyn std::error::Error);
-            tracing::error!(%id, error, "the upkeep of a delegation failed");
+            tracing::error!(%id, error, "failed to start or end a delegation");
         }
     }
     Ok(())
 }
 
-/// Writes down that one begins or ends.
+/// Starts or ends a delegation, if that is still due.
 async fn follow(
     system: &System,
     StoredDelegation { organization, delegation, .. }: &StoredDelegation,
@@ -60,7 +60,7 @@ async fn follow(
     let now = system.now();
     let tx = system.store.write().await?;
     let facts = facts::load_for_change(&tx, *organization).await?;
-    // Another process may have been faster, or someone who ended it.
+    // Reload, because another process or a member can have changed the delegation meanwhile.
     let again = delegations::unended(&tx, *organization).await?;
     let Some(again) = again.into_iter().find(|again| again.delegation.id == delegation.id) else { return Ok(()) };
     match Due::of(&again, facts.settings.timezone, now) {

@@ -1,6 +1,6 @@
-//! Clusters.
+//! Operations on clusters.
 //!
-//! What could lead out of a policy needs `policies.manage` besides (see [`super`]).
+//! Changes that could remove a target from a policy also need `policies.manage` (see [`super`]).
 
 use super::naming::Naming;
 use super::uncovering::Consent;
@@ -16,7 +16,7 @@ use governance::resources::{Cluster, Directory};
 use governance::wire::directory::{ClusterBody, ClusterView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
-/// The clusters by slug.
+/// Returns all clusters, sorted by slug.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, Error> {
     let tx = reading(system, caller).await?;
@@ -26,10 +26,6 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ClusterView>, 
     Ok(clusters)
 }
 
-/// One cluster.
-///
-/// # Errors
-/// [`Error::NotFound`].
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<ClusterView, Error> {
     let tx = reading(system, caller).await?;
@@ -37,10 +33,6 @@ pub async fn show(system: &System, caller: &Caller, id: ClusterId) -> Result<Clu
     directory.cluster(id).map(|cluster| views::cluster(cluster, &directory)).ok_or(Error::NotFound(t!(errors.cluster)))
 }
 
-/// Creates a cluster that hosts nothing yet.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`ClusterBody`], a missing permission.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -76,20 +68,17 @@ pub async fn create(
     .await
 }
 
-/// Changes slug, name, other names, labels and the name of an environment; a body without that name takes it off.
+/// Updates a cluster's slug, name, aliases, labels and environment name. A body without an environment name clears it.
 ///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ClusterBody`], a missing permission,
-/// [`Error::Conflict`] where something would leave a guarded policy.
+/// Fails with [`Error::Conflict`] if a target would leave a protected policy.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ClusterId, body: ClusterBody) -> Result<ClusterView, Error> {
     change(system, caller, id, body, Consent::Implied).await
 }
 
-/// Like [`update`], for pages, which ask before a target leaves a policy.
+/// Like [`update`], but for web pages, which ask for confirmation before a target leaves a policy.
 ///
-/// # Errors
-/// Also [`Error::Unconfirmed`], whose digest is the value for `confirmed`.
+/// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
 #[tracing::instrument(skip_all)]
 pub async fn update_confirmed(
     system: &System,
@@ -147,11 +136,7 @@ async fn change(
     Ok(views::cluster(&after, &changed))
 }
 
-/// Deletes a cluster that hosts no environment and has no policy bound to it.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Conflict`] while it hosts environments or is bound, a missing
-/// permission.
+/// Deletes a cluster. Fails with [`Error::Conflict`] if it hosts an environment or a policy is bound to it.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -172,7 +157,6 @@ pub async fn delete(system: &System, caller: &Caller, id: ClusterId) -> Result<(
     tx.commit().await
 }
 
-/// A cluster as a body describes it.
 struct Checked {
     cluster: Cluster,
     aliases: Vec<String>,

@@ -1,4 +1,4 @@
-//! Members who are the same person as another member, for admins to resolve.
+//! Lets admins resolve duplicates: members who are the same person as another member.
 
 use super::{impact, members::apply, views};
 use crate::accounts::providers::Managed;
@@ -14,7 +14,7 @@ use governance::payload::Digest;
 use governance::people::{Member, Roster};
 use governance::wire::directory::MemberView;
 
-/// Returns the duplicates who are still active, by name.
+/// Returns the duplicates who are still active, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, Error> {
     let tx = system.store.read().await?;
@@ -29,13 +29,12 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<MemberView>, E
     Ok(found)
 }
 
-/// Makes a duplicate the member who counts. It's reactivated if need be, and takes over the SCIM user. The person's other
-/// members are deactivated.
+/// Makes a duplicate the person's primary member. The member is reactivated if necessary, and takes over the SCIM user.
+/// The person's other members are deactivated.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Conflict`] for a member who is no duplicate, where the provider deactivated the person, and
-/// where no active owner would be left; a missing permission, [`Error::OwnersOnly`] and [`Error::Unconfirmed`], as for
-/// deactivating and reactivating.
+/// Fails with [`Error::Conflict`] if the member isn't a duplicate, the provider has deactivated the person, or no
+/// active owner would remain. Like any deactivation or reactivation, it can fail with [`Error::OwnersOnly`] or
+/// [`Error::Unconfirmed`].
 #[tracing::instrument(skip_all)]
 pub async fn keep(
     system: &System,
@@ -74,11 +73,10 @@ pub async fn keep(
     Ok(view)
 }
 
-/// Removes the mark from a member who is a person of their own after all. It doesn't reactivate them.
+/// Marks a supposed duplicate as a separate person, without reactivating the member.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Conflict`] for a member who is no duplicate, and while a provider knows both by one address; a
-/// missing permission.
+/// Fails with [`Error::Conflict`] if the member isn't a duplicate, or if a provider knows both members by the same
+/// email address.
 #[tracing::instrument(skip_all)]
 pub async fn separate(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = system.store.write_as(caller).await?;

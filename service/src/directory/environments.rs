@@ -1,7 +1,7 @@
-//! Environments. Freezing one passes the gate: [`crate::requests::gated::freeze`].
+//! Operations on environments. Freezing goes through the gate: see [`crate::requests::gated::freeze`].
 //!
-//! What could lead out of a policy needs `policies.manage` besides (see [`super`]). An environment
-//! stays in its project.
+//! Changes that could remove a target from a policy also need `policies.manage` (see [`super`]). An environment can't
+//! move to another project.
 
 use super::naming::Naming;
 use super::uncovering::Consent;
@@ -18,7 +18,7 @@ use governance::resources::{Directory, Environment};
 use governance::wire::directory::{EnvironmentBody, EnvironmentView};
 use governance::{Digest, FieldErrors, Permission, Place};
 
-/// The environments by project and name.
+/// Returns all environments, sorted by project and name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentView>, Error> {
     let tx = reading(system, caller).await?;
@@ -29,10 +29,6 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<EnvironmentVie
     Ok(environments)
 }
 
-/// One environment.
-///
-/// # Errors
-/// [`Error::NotFound`].
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result<EnvironmentView, Error> {
     let tx = reading(system, caller).await?;
@@ -41,10 +37,6 @@ pub async fn show(system: &System, caller: &Caller, id: EnvironmentId) -> Result
     Ok(views::environment(environment, &directory))
 }
 
-/// Creates an environment that is not frozen.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`EnvironmentBody`], a missing permission.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -82,11 +74,9 @@ pub async fn create(
     .await
 }
 
-/// Changes name, other names, labels and hosting cluster; a body without a cluster takes it off its cluster.
+/// Updates an environment's name, aliases, labels and hosting cluster. A body without a cluster clears the cluster.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`EnvironmentBody`], `project` among
-/// them where it is another one; a missing permission; [`Error::Conflict`] where it would leave a guarded policy.
+/// Fails with [`Error::Conflict`] if the environment would leave a protected policy.
 #[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
@@ -97,10 +87,9 @@ pub async fn update(
     change(system, caller, id, body, Consent::Implied).await
 }
 
-/// Like [`update`], for pages, which ask before a target leaves a policy.
+/// Like [`update`], but for web pages, which ask for confirmation before a target leaves a policy.
 ///
-/// # Errors
-/// Also [`Error::Unconfirmed`], whose digest is the value for `confirmed`.
+/// Fails with [`Error::Unconfirmed`] until `confirmed` is that error's digest.
 #[tracing::instrument(skip_all)]
 pub async fn update_confirmed(
     system: &System,
@@ -125,7 +114,7 @@ async fn change(
     let before = directory.environment(id).ok_or(Error::NotFound(t!(errors.environment)))?;
     let Checked { environment: after, aliases, labels } = checked(id, Some(before), &body, &directory)?;
     let place = Place::Environment(id);
-    // Another name can lead pipelines to an environment with other policies, as renaming can.
+    // Like a rename, a changed alias can redirect pipelines to an environment with different policies.
     let renamed = after != *before || aliases != directory.aliases(place);
     let relabelled = labels::changes(directory.labels(place), &labels);
     let changed = directory.clone().with_environment(after.clone()).with_labels(place, labels);
@@ -155,11 +144,8 @@ async fn change(
     Ok(views::environment(&after, &changed))
 }
 
-/// Deletes an environment. It has to be unfrozen and its policies unbound first, which both pass
-/// the gate.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Conflict`] while it is frozen or bound, a missing permission.
+/// Deletes an environment. Fails with [`Error::Conflict`] while it's frozen or has bindings, because unfreezing and
+/// unbinding must go through the gate.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -172,7 +158,7 @@ pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Resu
     }
     let place = Place::Environment(id);
     gates::unbound(&tx, caller, place, &directory).await?;
-    // What is created under its name later is held against all labels that it has now.
+    // Store the inherited labels too, because a later environment with this name is checked against all of them.
     resources::set_labels(&tx, place, &directory.all_labels(place)).await?;
     resources::delete_environment(&tx, id, system.now()).await?;
     let about = About::environment(environment, &directory);
@@ -180,7 +166,6 @@ pub async fn delete(system: &System, caller: &Caller, id: EnvironmentId) -> Resu
     tx.commit().await
 }
 
-/// An environment as a body describes it.
 struct Checked {
     environment: Environment,
     aliases: Vec<String>,
@@ -217,7 +202,7 @@ fn checked(
     Ok(Checked { environment: Environment { id, project, name, cluster: found, freeze }, aliases, labels })
 }
 
-/// The project: named by the body, or the one that an existing environment is in.
+/// Returns the project that `text` names. An existing environment must keep its project.
 fn project(
     errors: &mut FieldErrors,
     before: Option<&Environment>,

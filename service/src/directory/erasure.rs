@@ -1,8 +1,8 @@
-//! Erasing the personal data of a member who left.
+//! Erases the personal data of a member who has left.
 //!
-//! They stay a member, as an erased person with a number, since the history refers to them. Their account, login,
-//! tokens and delegations go at once, together with the event that tells of it. The log is gone through afterwards, a
-//! piece at a time. If the process ends meanwhile, a worker goes on.
+//! The member remains as a numbered "erased person", because the history refers to them. Their account, login, tokens
+//! and delegations are removed in the transaction that records the erasure. The audit log is then redacted in batches.
+//! If the process stops before that is done, a worker resumes.
 
 use super::{grants, members};
 use crate::audit::signing_key;
@@ -17,12 +17,11 @@ use governance::wire::directory::MemberView;
 use governance::wire::privacy::ErasureBody;
 use governance::{Member, Permission, Roster};
 
-/// Erases a member's name and address wherever Countersign keeps them. For owners in person, and for good.
+/// Permanently erases a member's name and email address wherever Countersign stores them. Only owners can do this, and
+/// not through a token.
 ///
-/// # Errors
-/// [`Error::NotFound`], a missing permission, [`Error::OwnersOnly`]; [`Error::Invalid`] with the fields of
-/// [`ErasureBody`]; [`Error::Conflict`] for a member who is active here or at a provider, one who is erased already, and
-/// where there is no key to sign what replaces the words of events.
+/// Fails with [`Error::Conflict`] if the member is active here or at a provider, is already erased, or if there is no
+/// key to sign the redacted events.
 #[tracing::instrument(skip_all)]
 pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &ErasureBody) -> Result<MemberView, Error> {
     let tx = system.store.read().await?;
@@ -45,7 +44,7 @@ pub async fn erase(system: &System, caller: &Caller, id: MemberId, body: &Erasur
     members::show(system, caller, id).await
 }
 
-/// The member, everyone, and the reason, if the caller can erase them.
+/// Checks that the caller can erase the member. Returns the member, the roster and the validated reason.
 async fn erasable(
     tx: &Tx,
     system: &System,
@@ -66,13 +65,13 @@ async fn erasable(
     if erasures::is_erased(tx, id).await? {
         return Err(Error::Conflict(t!(directory.already_erased).to_owned()));
     }
-    // Their duplicate would count as a person of its own afterwards.
+    // After the erasure, the member's active duplicate would count as a separate person.
     if let Some(duplicate) = roster.same_person(id).find_map(|other| roster.active(other))
         && roster.duplicate_of(id).is_none()
     {
         return Err(Error::Conflict(t!(directory.erase_with_duplicate, email = duplicate.email, name = member.name)));
     }
-    // The provider would send them again, and they would be a new, active member.
+    // A provider that still lists the person as active would provision them again as a new member.
     for connection in connections::of_organization(tx, caller.organization).await? {
         let Some(provider) = system.provider(&connection.issuer) else { continue };
         if users::of_member(tx, connection.id, id).await?.is_some_and(|user| user.active) {
@@ -83,10 +82,9 @@ async fn erasable(
     Ok((member, roster, reason))
 }
 
-/// Goes on with all that was begun. A worker calls it.
+/// Resumes unfinished erasures. Called by a worker.
 ///
-/// # Errors
-/// The database cannot be read or written; [`Error::Conflict`] where there is something to do and no key.
+/// Fails with [`Error::Conflict`] if an erasure is unfinished and there is no signing key.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<(), Error> {
     if erasures::open(&system.store.read().await?).await?.is_empty() {
@@ -103,7 +101,8 @@ async fn finish(system: &System, key: &SigningKey) -> Result<(), Error> {
     scrub(system).await
 }
 
-/// Removes leftover copies from the database file: also after a crash, and for erasures of earlier releases.
+/// Removes leftover copies of erased data from the database file. Also covers erasures that a crash interrupted or that
+/// an earlier release made.
 async fn scrub(system: &System) -> Result<(), Error> {
     let members = erasures::unscrubbed(&system.store.read().await?).await?;
     if members.is_empty() {

@@ -1,7 +1,7 @@
-//! Names that pass from one resource to another.
+//! Checks names that pass from one resource to another.
 //!
-//! Pipelines name their targets by text. So where changes of policies are protected, a name that is free again can't lead them
-//! to a resource without a policy that protected the earlier one.
+//! Pipelines identify their targets by name. If policy changes are protected, reusing a freed name must not redirect a
+//! pipeline to a resource that lacks a policy of the name's previous holder.
 
 use crate::store::resources::Former;
 use crate::store::{Tx, facts, policies, resources};
@@ -10,11 +10,10 @@ use governance::ids::{EnvironmentId, ProjectId};
 use governance::resources::{Cluster, Directory, Environment, Project};
 use governance::{Action, Binding, Mode, Place, Policy, PolicySet, Timestamp, labels};
 
-/// Before a project, an environment or a cluster gets a name that another one had: it is under the policies that protected
-/// that one.
+/// Checks that a project, environment or cluster that gets a previously used name is covered by the policies that
+/// protected the previous holder. `after` is the directory with the change applied.
 ///
-/// # Errors
-/// [`Error::Conflict`] where it would be without one of them. `after` has it as it will be.
+/// Fails with [`Error::Conflict`] if one of those policies wouldn't apply.
 pub async fn keeps_policies(
     tx: &Tx,
     caller: &Caller,
@@ -39,8 +38,8 @@ pub async fn keeps_policies(
     }
 }
 
-/// After a project, an environment or a cluster was changed: keeps the names that it gave up, and what it was, for
-/// [`keeps_policies`].
+/// Stores the names that a changed project, environment or cluster gave up, with a snapshot of the resource, for
+/// [`check_policies_preserved`].
 pub async fn keep_names(
     tx: &Tx,
     system: &System,
@@ -80,7 +79,7 @@ pub async fn keep_names(
     Ok(())
 }
 
-/// A change that gives names to a resource, and the policies.
+/// A directory change that gives a resource new names, with the policies to check it against.
 struct NameChange<'a> {
     tx: &'a Tx,
     caller: &'a Caller,
@@ -89,10 +88,11 @@ struct NameChange<'a> {
     after: &'a Directory,
 }
 
-/// A resource that had a name, in the directory as it was then.
+/// The previous holder of a name, with a directory that contains the resource as it was then.
 struct FormerHolder {
     place: Place,
     directory: Directory,
+    /// The time at which the resource gave up the name.
     until: Timestamp,
 }
 
@@ -100,7 +100,7 @@ impl NameChange<'_> {
     async fn to_cluster(&self, next: Place, new: &[&str]) -> Result<(), Error> {
         let former = resources::former_clusters(self.tx, self.caller.organization).await?;
         for name in new {
-            // Who had it last was under the policies of those before.
+            // Checking the last holder is enough, because it was checked against the holders before it.
             let Some(last) = former.iter().find(|former| former.had(name)) else { continue };
             let place = Place::Cluster(last.resource.id);
             let directory = self.after.clone().with_cluster(last.resource.clone());
@@ -122,12 +122,12 @@ impl NameChange<'_> {
         self.within_projects(&projects, &called, environment, new).await
     }
 
-    /// The names of its environments lead elsewhere with it.
+    /// Checks a project's new names. Also checks its environments, because pipelines address them by project name.
     async fn to_project(&self, id: ProjectId, new: &[&str]) -> Result<(), Error> {
         let projects = resources::former_projects(self.tx, self.caller.organization).await?;
         for name in new {
             let Some(last) = projects.iter().find(|former| former.had(name)) else { continue };
-            // The bindings of a project end when it is deleted.
+            // Skip deleted projects, because deleting a project ends its bindings.
             if self.after.project(last.resource.id).is_some() {
                 let place = Place::Project(last.resource.id);
                 let holder = FormerHolder { place, directory: self.after.clone(), until: last.until };
@@ -143,8 +143,9 @@ impl NameChange<'_> {
         Ok(())
     }
 
-    /// Holds an environment with these names against those of other projects that were called as its own is. All of them
-    /// count: what was made there after the project's name was free was not held against the earlier ones.
+    /// Checks an environment against the same-named environments of other projects that once had one of
+    /// `project_names`. Every holder is checked, not only the last: environments created after their project gave up
+    /// the name were never checked against earlier holders.
     async fn within_projects(
         &self,
         projects: &[Former<Project>],
@@ -197,7 +198,7 @@ impl NameChange<'_> {
                 )));
             }
         }
-        // What was bound later didn't protect it under this name.
+        // Bindings created later never protected the resource under this name.
         let bindings = policies::bindings_made_by(self.tx, self.caller.organization, earlier.until).await?;
         let then = PolicySet { policies: self.set.policies.clone(), bindings };
         match then.lost_by_name((earlier.place, &earlier.directory), self.set, (next, self.after)) {
@@ -212,7 +213,7 @@ impl NameChange<'_> {
         }
     }
 
-    /// What to do first, so that the policy applies to the next resource, too.
+    /// Returns advice on how to make `policy` apply to the name's new holder too.
     fn advice(&self, then: &PolicySet, policy: &Policy, earlier: &FormerHolder, next: Place) -> String {
         let was = &earlier.directory;
         if let (Place::Cluster(old), Place::Cluster(new)) = (earlier.place, next)

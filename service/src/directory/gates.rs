@@ -1,8 +1,8 @@
-//! Changes of the directory that could lead out of a policy.
+//! Checks for directory changes that could remove a target from a policy.
 //!
-//! They need `policies.manage` wherever a binding holds, enforcing or observing, whatever its
-//! template's actions and conditions: these can change, and the time of a change would decide. Where
-//! changes of policies are protected, they may take nothing out of a policy at all.
+//! Such changes need `policies.manage` if any binding applies, whether it enforces or observes. The policy's actions
+//! and conditions are ignored: they can change, and the result would depend on the time of day. If policy changes are
+//! protected, a change can't remove any target from a policy.
 
 use crate::store::{Tx, facts, policies};
 use crate::{Caller, Error};
@@ -10,11 +10,8 @@ use governance::ids::ClusterId;
 use governance::resources::{Directory, Environment, Target};
 use governance::{Permission, Place};
 
-/// Before an environment is renamed, labelled, moved to another cluster or deleted.
-///
-/// # Errors
-/// [`Error::Forbidden`] where a binding holds at the environment, its project, its cluster or the
-/// organization, and the caller may not manage policies.
+/// Authorizes renaming, labelling, moving or deleting an environment. Requires `policies.manage` if a policy is bound
+/// to the environment, its project, its cluster or the organization.
 pub async fn environment(
     tx: &Tx,
     caller: &Caller,
@@ -25,11 +22,8 @@ pub async fn environment(
     needs_permission(tx, caller, |place| place.holds(&target, directory)).await
 }
 
-/// Before a cluster counts as another environment or is deleted. Targets of any
-/// project may name the cluster, so bindings at projects count too.
-///
-/// # Errors
-/// [`Error::Forbidden`] where a binding holds and the caller may not manage policies.
+/// Authorizes deleting a cluster or changing its environment name. Requires `policies.manage` if a policy is bound to
+/// the cluster, the organization or any project, because targets of any project can name the cluster.
 pub async fn cluster(tx: &Tx, caller: &Caller, id: ClusterId) -> Result<(), Error> {
     let concerned = |place: &Place| match place {
         Place::Organization | Place::Project(_) => true,
@@ -39,10 +33,7 @@ pub async fn cluster(tx: &Tx, caller: &Caller, id: ClusterId) -> Result<(), Erro
     needs_permission(tx, caller, concerned).await
 }
 
-/// Before a cluster's labels are changed, which the environments that it hosts have, too.
-///
-/// # Errors
-/// [`Error::Forbidden`] where a binding holds at one of them and the caller may not manage policies.
+/// Authorizes changing a cluster's labels. Hosted environments inherit the labels, so their bindings count too.
 pub async fn labels(tx: &Tx, caller: &Caller, id: ClusterId, directory: &Directory) -> Result<(), Error> {
     cluster(tx, caller, id).await?;
     let hosted = |environment: &Environment| environment.cluster == Some(id);
@@ -53,11 +44,8 @@ pub async fn labels(tx: &Tx, caller: &Caller, id: ClusterId, directory: &Directo
     needs_permission(tx, caller, concerned).await
 }
 
-/// Before an environment or a cluster is deleted: its own bindings have to be ended first, which
-/// passes the gate. Otherwise it could be deleted and made anew without them.
-///
-/// # Errors
-/// [`Error::Conflict`] while a policy is bound to it.
+/// Fails with [`Error::Conflict`] if a policy is bound to an environment or cluster that is about to be deleted.
+/// Unbinding goes through the gate, so deleting and recreating the resource would otherwise bypass it.
 pub async fn unbound(tx: &Tx, caller: &Caller, place: Place, directory: &Directory) -> Result<(), Error> {
     let bindings = policies::bindings(tx, caller.organization).await?;
     if bindings.iter().any(|binding| binding.place == place) {
@@ -66,10 +54,7 @@ pub async fn unbound(tx: &Tx, caller: &Caller, place: Place, directory: &Directo
     Ok(())
 }
 
-/// Before resources are changed: what is guarded stays under its policies.
-///
-/// # Errors
-/// [`Error::Conflict`] where a guarded target would be taken out of a policy.
+/// Fails with [`Error::Conflict`] if a change to resources would remove a protected target from a policy.
 pub async fn keeps_its_gates(tx: &Tx, caller: &Caller, before: &Directory, after: &Directory) -> Result<(), Error> {
     let set = facts::policy_set(tx, caller.organization).await?;
     match set.lost(before, after).first() {
@@ -78,10 +63,8 @@ pub async fn keeps_its_gates(tx: &Tx, caller: &Caller, before: &Directory, after
     }
 }
 
-/// Before the organization's time zone is changed.
-///
-/// # Errors
-/// [`Error::Conflict`] where a guarded policy takes its hours from it.
+/// Checks that the organization's time zone can change. Fails with [`Error::Conflict`] if the hours of a protected
+/// policy depend on it.
 pub async fn zone(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     let facts = facts::load(tx, caller.organization).await?;
     let tied = facts.policies.tied_to_the_zone(&facts.directory).join(", ");

@@ -1,4 +1,4 @@
-//! Who may give and take org roles.
+//! Rules for granting and revoking org roles.
 
 use crate::{Caller, Error, input};
 use governance::FieldErrors;
@@ -6,41 +6,39 @@ use governance::ids::{MemberId, OrgRoleId, TeamId};
 use governance::people::{OWNER, Roster};
 use std::collections::BTreeSet;
 
-/// The org roles named by id or name.
+/// Resolves org roles from their IDs or names.
 pub fn roles(errors: &mut FieldErrors, field: &str, texts: &[String], roster: &Roster) -> BTreeSet<OrgRoleId> {
     input::named(errors, field, texts, |text| {
         roster.find_role(text).map(|role| role.id).ok_or_else(|| roster.no_role(text))
     })
 }
 
-/// The teams named by id or name.
+/// Resolves teams from their IDs or names.
 pub fn teams(errors: &mut FieldErrors, field: &str, texts: &[String], roster: &Roster) -> BTreeSet<TeamId> {
     input::named(errors, field, texts, |text| {
         roster.find_team(text).map(|team| team.id).ok_or_else(|| roster.no_team(text))
     })
 }
 
-/// The role whose last active holder stays.
+/// Returns the built-in owner role, which must always have an active holder.
 pub fn owner(roster: &Roster) -> Option<OrgRoleId> {
     roster.roles().find(|role| role.built_in && role.name == OWNER).map(|role| role.id)
 }
 
-/// Whether a member is an active owner.
+/// Returns whether a member is an active owner.
 pub fn is_owner(roster: &Roster, member: MemberId) -> bool {
     let held = roster.active(member).zip(owner(roster));
     held.is_some_and(|(member, owner)| member.roles.contains(&owner))
 }
 
-/// Whether a member is the only active owner.
+/// Returns whether a member is the only active owner.
 pub fn is_last_owner(roster: &Roster, member: MemberId) -> bool {
     is_owner(roster, member) && !roster.members().any(|other| other.id != member && is_owner(roster, other.id))
 }
 
-/// Whether a member may give these roles: holds each permission that they carry, and is an owner
-/// where the role is owner.
+/// Checks that `granter` has every permission that the roles carry. Only owners can grant the owner role.
 ///
-/// # Errors
-/// [`Error::OwnersOnly`], or [`Error::Forbidden`] with the first permission that is lacking.
+/// Fails with [`Error::OwnersOnly`], or with [`Error::Forbidden`] naming the first missing permission.
 pub fn may_grant<'a>(
     roster: &Roster,
     by: MemberId,
@@ -58,10 +56,8 @@ pub fn may_grant<'a>(
         .map_or(Ok(()), |lacking| Err(Error::Forbidden(lacking)))
 }
 
-/// Checks an exchange of roles by a caller.
-///
-/// # Errors
-/// As [`may_grant`], and [`Error::TokenForbidden`] where a token makes or unmakes an owner.
+/// Checks that the caller can grant and revoke these roles. In addition to [`check_can_grant`], only an owner who uses
+/// no token can add or remove an owner.
 pub fn check(
     roster: &Roster,
     caller: &Caller,

@@ -1,9 +1,8 @@
-//! What a change of membership makes impossible, asked before it is written.
+//! Computes the impact of a membership change before it's stored.
 //!
-//! Taking somebody out of a team, a role or the organization can leave policies that nobody could
-//! satisfy any more, and requests that nobody could finish. A change that does so is refused with
-//! what it would do ([`Error::Unconfirmed`]) until the caller confirms it by the digest of just that:
-//! where it would do something else by then, it is refused again.
+//! Removing someone from a team, a role or the organization can make policies and pending requests impossible to
+//! satisfy. Such a change fails with [`Error::Unconfirmed`], which describes the impact, until the caller confirms the
+//! impact's digest. If the impact has changed by then, the change fails again.
 
 use crate::store::cache::open_requests::look_or_read;
 use crate::store::search::{self, Criteria, Order, States};
@@ -15,14 +14,10 @@ use governance::payload::Digest;
 use governance::people::{Member, OrgRole, Roster};
 use governance::{PolicySet, StateName};
 
-/// How many requests are read at a time.
 const BATCH: usize = 500;
 
-/// Before a change: lets it pass if nothing becomes impossible, or if the caller has confirmed what
-/// does.
-///
-/// # Errors
-/// [`Error::Unconfirmed`].
+/// Fails with [`Error::Unconfirmed`] if the change makes something impossible to satisfy and `confirmed` isn't the
+/// digest of that impact.
 pub(super) async fn confirmed(
     tx: &Tx,
     system: &System,
@@ -37,7 +32,7 @@ pub(super) async fn confirmed(
     if found.is_empty() || confirmed == Some(found.digest()) { Ok(()) } else { Err(Error::Unconfirmed(found)) }
 }
 
-/// What becomes impossible between two rosters.
+/// Returns the policies and requests that become impossible to satisfy if the roster changes from `before` to `after`.
 pub(crate) async fn of(
     tx: &Tx,
     system: &System,
@@ -57,7 +52,7 @@ pub(crate) async fn of(
     Ok(found)
 }
 
-/// The approved requests that go back to pending between two rosters, the oldest first.
+/// Returns the approved requests that the roster change sends back to pending, oldest first.
 pub(super) async fn reopened_requests(
     tx: &Tx,
     system: &System,
@@ -80,7 +75,7 @@ pub(super) async fn reopened_requests(
     Ok(found)
 }
 
-/// The approved requests that expire if this member's break-glass session ends, the oldest first.
+/// Returns the approved requests that expire if this member's break-glass session ends, oldest first.
 pub(super) async fn expiring_requests(
     tx: &Tx,
     system: &System,
@@ -103,7 +98,7 @@ pub(super) async fn expiring_requests(
     Ok(found)
 }
 
-/// The roster in which every member is changed like this.
+/// Returns a copy of the roster with `change` applied to every member.
 pub(crate) fn with_members(roster: &Roster, change: impl Fn(&mut Member)) -> Roster {
     let changed = roster.members().cloned().map(|mut member| {
         change(&mut member);
@@ -112,7 +107,7 @@ pub(crate) fn with_members(roster: &Roster, change: impl Fn(&mut Member)) -> Ros
     Roster::new(changed, roster.teams().cloned(), roster.roles().cloned()).with_pipelines_of(roster)
 }
 
-/// The roster in which an org role is as given.
+/// Returns a copy of the roster in which `role` replaces the org role with the same ID.
 pub(super) fn with_role(roster: &Roster, role: &OrgRole) -> Roster {
     let others = roster.roles().filter(|other| other.id != role.id);
     let others = others.chain([role]).cloned();

@@ -1,9 +1,9 @@
-//! Members: who they are, their teams and org roles, and whether they are active.
+//! Operations on members: their name, teams, org roles and active state.
 //!
-//! People join by invitation ([`crate::accounts::invitations`]) and are never deleted, since the
-//! history names them. Their personal data can be erased ([`super::erasure`]). A deactivated member
-//! can't log in here, their tokens open nothing, their approvals stop counting, their delegations end, and so does their
-//! break-glass session; the last also for who loses the permission to start one.
+//! People join by invitation ([`crate::accounts::invitations`]) and are never deleted, because the history refers to
+//! them. Their personal data can be erased ([`super::erasure`]). A deactivated member can't log in to the organization
+//! or use their tokens. Their approvals stop counting, and their delegations and break-glass session end. Losing the
+//! permission to start a break-glass session also ends the session.
 
 use super::{grants, impact, reading, views};
 use crate::accounts::providers::Managed;
@@ -21,28 +21,22 @@ use governance::wire::directory::{MemberBody, MemberView};
 use governance::{FieldErrors, Permission, names};
 use std::collections::BTreeSet;
 
-/// What a list of members is narrowed by; absent parts do not restrict.
+/// A filter for the member list. Fields that are `None` match every member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
-    /// A part of the name or the email address.
+    /// A substring of the name or the email address.
     pub text: Option<String>,
     pub team: Option<TeamId>,
     pub active: Option<bool>,
 }
 
-/// Members by name, active or not; with `q` those whose name or address contains it.
-///
-/// # Errors
-/// [`Error::Invalid`] for a cursor that is none.
+/// Returns active and deactivated members, sorted by name. `search` matches a substring of the name or email address.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, q: Option<&str>, seek: &Seek) -> Result<Page<MemberView>, Error> {
     find(system, caller, &Filter { text: q.map(str::to_owned), ..Filter::default() }, seek).await
 }
 
-/// Members that fit, by name.
-///
-/// # Errors
-/// As [`list`].
+/// Returns the members who match the filter, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<MemberView>, Error> {
     let after = seek.place::<MemberId>()?;
@@ -65,10 +59,6 @@ pub async fn find(system: &System, caller: &Caller, filter: &Filter, seek: &Seek
     Ok(Page { items: found.into_iter().map(view).collect(), next })
 }
 
-/// One member.
-///
-/// # Errors
-/// [`Error::NotFound`].
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<MemberView, Error> {
     let tx = reading(system, caller).await?;
@@ -78,12 +68,10 @@ pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<Memb
     Ok(views::member(member, &roster, joined.get(&id).copied().unwrap_or_default()))
 }
 
-/// Changes a member: what is absent stays.
+/// Updates the fields that the body contains. Fields that a provider manages can't be changed.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`MemberBody`]; a missing permission,
-/// also one that a role or a reactivation would grant; [`Error::OwnersOnly`]; [`Error::Conflict`]
-/// where no active owner would be left; [`Error::Unconfirmed`]. What a provider manages can't be changed.
+/// The caller needs every permission that a new role or a reactivation would grant. Fails with [`Error::Conflict`] if
+/// no active owner would remain, and can fail with [`Error::OwnersOnly`] or [`Error::Unconfirmed`].
 #[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
@@ -115,7 +103,7 @@ pub async fn update(
     Ok(view)
 }
 
-/// Checks, writes and logs the change of each member who differs between two rosters.
+/// Checks, stores and records the change of each member who differs between the two rosters.
 pub(super) async fn apply(
     tx: &Tx,
     system: &System,
@@ -149,10 +137,7 @@ pub(super) async fn apply(
     ending::end_lost_sessions(tx, system, caller.organization, caller.actor()).await.map(drop)
 }
 
-/// What deactivating a member would make impossible, to be shown before it is done.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Previews the policies and requests that deactivating a member would make impossible to satisfy.
 #[tracing::instrument(skip_all)]
 pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: MemberId) -> Result<Impact, Error> {
     let tx = system.store.read().await?;
@@ -160,10 +145,7 @@ pub async fn impact_of_deactivation(system: &System, caller: &Caller, id: Member
     impact::of(&tx, system, caller, &before, &after).await
 }
 
-/// The approved requests that deactivating a member would set back to pending.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Returns the approved requests that deactivating a member would send back to pending.
 #[tracing::instrument(skip_all)]
 pub async fn reopened_by_deactivation(
     system: &System,
@@ -175,10 +157,7 @@ pub async fn reopened_by_deactivation(
     impact::reopened_requests(&tx, system, caller, &before, &after).await
 }
 
-/// The approved requests that would expire, because deactivating a member ends their break-glass session.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Returns the approved requests that would expire because deactivating a member ends their break-glass session.
 #[tracing::instrument(skip_all)]
 pub async fn expired_by_deactivation(
     system: &System,
@@ -192,7 +171,7 @@ pub async fn expired_by_deactivation(
     impact::expiring_requests(&tx, system, caller, member.id).await
 }
 
-/// The rosters before and after a deactivation, for a caller who can deactivate members.
+/// Checks that the caller can manage members, and returns the rosters before and after the deactivation.
 async fn around_deactivation(tx: &Tx, caller: &Caller, id: MemberId) -> Result<(Roster, Roster), Error> {
     tx.authorize(caller, Permission::MembersManage).await?;
     let before = facts::roster(tx, caller.organization).await?;
@@ -201,7 +180,7 @@ async fn around_deactivation(tx: &Tx, caller: &Caller, id: MemberId) -> Result<(
     Ok((before, after))
 }
 
-/// The roster with a member as they are to be. Deactivating them reaches their duplicates, too.
+/// Returns a copy of the roster with the updated member. Deactivating a member also deactivates their duplicates.
 fn with(after: &Member, roster: &Roster) -> Roster {
     let is_deactivated = !after.active && roster.active(after.id).is_some();
     impact::with_members(roster, |member| {
@@ -213,7 +192,7 @@ fn with(after: &Member, roster: &Roster) -> Roster {
     })
 }
 
-/// The member as the body wants it.
+/// Validates the body and returns the updated member.
 fn changed(before: &Member, body: MemberBody, roster: &Roster) -> Result<Member, Error> {
     let mut errors = FieldErrors::default();
     let name = body.name.map(|name| input::name(&mut errors, "name", &name));
@@ -229,8 +208,8 @@ fn changed(before: &Member, body: MemberBody, roster: &Roster) -> Result<Member,
     })?)
 }
 
-/// Whether the caller may make this change. The roles of somebody inactive are worth nothing, so
-/// reactivating grants them and deactivating takes them.
+/// Checks that the caller can grant and revoke the affected roles. A deactivated member's roles have no effect, so
+/// reactivating counts as granting them and deactivating as revoking them.
 fn permitted(before: &Member, after: &Member, roster: &Roster, caller: &Caller) -> Result<(), Error> {
     let worth = |member: &Member| if member.active { member.roles.clone() } else { BTreeSet::new() };
     let given: BTreeSet<OrgRoleId> = after.roles.difference(&before.roles).copied().collect();
@@ -240,7 +219,7 @@ fn permitted(before: &Member, after: &Member, roster: &Roster, caller: &Caller) 
     grants::check(roster, caller, &granted, &taken)
 }
 
-/// What there is to tell of a change.
+/// Returns the events to record for a member's change.
 fn told(before: &Member, after: &Member, roster: &Roster) -> Vec<Happening> {
     let mut changes = Vec::new();
     if before.name != after.name {
@@ -259,7 +238,7 @@ fn told(before: &Member, after: &Member, roster: &Roster) -> Vec<Happening> {
     happenings
 }
 
-/// Which teams and org roles somebody got and lost, as events say it.
+/// Describes the teams and org roles that a member gained and lost, for an event.
 pub(crate) fn moves(before: &Member, after: &Member, roster: &Roster) -> Vec<String> {
     let name = &after.name;
     let team = |id: &TeamId| roster.team_name(*id).to_owned();

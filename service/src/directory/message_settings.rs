@@ -1,4 +1,4 @@
-//! What an organization's emails and chat messages say.
+//! Settings for the content of an organization's emails and chat messages.
 
 use super::reading;
 use crate::store::{events, message_settings, organizations};
@@ -7,13 +7,13 @@ use governance::Permission;
 use governance::event::Happening;
 use governance::wire::directory::MessageSettings;
 
-/// Every member can see the settings.
+/// Returns the settings, which every member can read.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<MessageSettings, Error> {
     message_settings::read(&reading(system, caller).await?, caller.organization).await
 }
 
-/// Needs `organization.manage`.
+/// Updates the settings. Needs `organization.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, settings: MessageSettings) -> Result<MessageSettings, Error> {
     let tx = system.store.write_as(caller).await?;

@@ -1,30 +1,30 @@
-//! The directory of an organization: who is in it, and what it runs.
+//! An organization's directory: its people and its resources.
 //!
-//! | module | verbs | changing needs |
+//! | module | operations | changes need |
 //! |---|---|---|
 //! | [`members`], [`teams`] | list, show, create, update, delete | `members.manage` |
-//! | [`duplicates`] | list members who are the same person as another; choose the one who counts, or tell them apart | `members.manage` |
-//! | [`erasure`] | erase a member's personal data | `members.manage`, and to be an owner |
-//! | [`org_roles`], [`organization`] | list, create, update, delete; settings | `organization.manage` |
+//! | [`duplicates`] | list members who are the same person, choose which to keep, or separate them | `members.manage` |
+//! | [`erasure`] | erase a member's personal data | `members.manage`, and the owner role |
+//! | [`org_roles`], [`organization`] | list, create, update, delete, settings | `organization.manage` |
 //! | [`projects`], [`environments`], [`clusters`] | list, show, create, update, delete | `resources.manage` |
 //!
-//! Every member may read all of it, a token with the scope `requests.read` too. Freezing,
-//! unfreezing and deleting a project pass the gate: [`crate::requests::gated`].
+//! Every member can read the directory, and so can tokens with the scope `requests.read`. Freezing, unfreezing and
+//! deleting a project go through the gate: see [`crate::requests::gated`].
 //!
-//! Two rules keep the directory from becoming a way around approvals:
+//! Two rules prevent directory changes from bypassing approvals:
 //!
-//! - Nobody grants, through roles, permissions that they lack themselves; only owners make and
-//!   unmake owners; and there is always an active one (`grants`).
-//! - Policies find their targets by environment, cluster, environment name and labels. Where a binding
-//!   holds, a change that could lead out of it (deleting, renaming or labelling an environment, moving
-//!   it to another cluster, deleting a cluster or changing its labels or the environment that it counts
-//!   as) needs `policies.manage` besides, and a frozen environment cannot be deleted (`gates`). A name that
-//!   passes from one resource to another leads out of no policy whose changes are protected (`former`).
+//! - No one can grant a role with permissions that they lack. Only owners can add or remove owners, and one active
+//!   owner always remains (`grants`).
+//! - Policies match targets by environment, cluster, environment name and labels. If a binding applies, a change that
+//!   could remove a target from its policy also needs `policies.manage`. Such changes are deleting, renaming, labelling
+//!   or moving an environment, and deleting a cluster or changing its labels or its environment name. A frozen
+//!   environment can't be deleted (`policy_guards`). Reusing another resource's name can't bypass a policy whose
+//!   changes are protected (`name_reuse`).
 //!
-//! What the groups of a provider decide can't be changed here ([`crate::accounts::providers`]).
+//! Memberships that a provider's groups determine can't be changed here ([`crate::accounts::providers`]).
 //!
-//! A change of members, teams or org roles that would leave policies or pending requests that
-//! nobody could satisfy is refused until it is confirmed (`impact`).
+//! A change to members, teams or org roles needs confirmation if it would make policies or pending requests impossible
+//! to satisfy (`impact`).
 
 pub mod clusters;
 pub mod duplicates;
@@ -48,7 +48,7 @@ use crate::store::Tx;
 use crate::{Caller, Error, System};
 use governance::wire::directory::TokenScope;
 
-/// A transaction for reading what every member may read.
+/// Begins a read transaction, after checking that the caller can read the directory.
 async fn reading(system: &System, caller: &Caller) -> Result<Tx, Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;

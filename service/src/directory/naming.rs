@@ -1,26 +1,26 @@
-//! Names of resources: no two of a kind have the same one.
+//! Ensures that no two resources of the same kind share a name or alias.
 
 use crate::input;
 use governance::resources::Directory;
 use governance::{FieldErrors, Place};
 
-/// What a resource is to be called.
+/// The name and aliases requested for a resource.
 pub struct Naming<'a> {
     pub place: Place,
-    /// The field of the name.
+    /// The input field under which errors about the name are reported.
     pub field: &'static str,
     pub name: &'a str,
-    /// The name that it has now.
+    /// The current name, if the resource already exists.
     pub before: Option<&'a str>,
-    /// What is wrong with a name that another resource has.
+    /// The error message for a name that another resource already has.
     pub taken: &'static str,
-    /// The other names that it is to have; absent leaves them as they are.
+    /// The requested aliases. `None` keeps the current ones.
     pub aliases: Option<&'a [String]>,
 }
 
 impl Naming<'_> {
-    /// The other names as they are to be, with an error for each name that one of `others` has. What stays as it is can
-    /// stay, since resources may have had the same name before it was refused.
+    /// Returns the validated aliases, and adds an error for each name that one of `others` already has. Unchanged names
+    /// are accepted, because duplicates can predate this check.
     pub fn check(
         &self,
         errors: &mut FieldErrors,

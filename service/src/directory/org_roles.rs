@@ -1,7 +1,7 @@
-//! Org roles and their permissions (docs/rules.md, section 11).
+//! Operations on org roles and their permissions (docs/rules.md, section 11).
 //!
-//! The built-in roles keep their names and stay; owner keeps its permissions too. Who loses the permission
-//! to start a break-glass session loses the one that they hold.
+//! Built-in roles can't be renamed or deleted, and the owner role's permissions can't change. A member who loses the
+//! permission to start break-glass sessions also loses their current session.
 
 use super::{impact, reading, views};
 use crate::break_glass::ending;
@@ -16,7 +16,7 @@ use governance::wire::directory::{OrgRoleBody, OrgRoleView};
 use governance::{FieldErrors, Permission, names};
 use std::collections::BTreeSet;
 
-/// The org roles by name.
+/// Returns all org roles, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, Error> {
     let tx = reading(system, caller).await?;
@@ -26,10 +26,6 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<OrgRoleView>, 
     Ok(roles)
 }
 
-/// One org role.
-///
-/// # Errors
-/// [`Error::NotFound`].
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<OrgRoleView, Error> {
     let tx = reading(system, caller).await?;
@@ -37,11 +33,7 @@ pub async fn show(system: &System, caller: &Caller, id: OrgRoleId) -> Result<Org
     roster.role(id).map(|role| views::role(role, &roster)).ok_or(Error::NotFound(t!(errors.org_role)))
 }
 
-/// Creates an org role.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`OrgRoleBody`]; a missing permission, also each that the
-/// role would carry.
+/// Creates an org role. The caller must have every permission that the role carries.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -80,11 +72,9 @@ pub async fn create(
     .await
 }
 
-/// Changes name and permissions.
+/// Updates a role's name and permissions. The caller must have every permission that is added.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`OrgRoleBody`]; a missing permission,
-/// also each that the role would newly carry; [`Error::Conflict`] for what is fixed;
+/// Fails with [`Error::Conflict`] when renaming a built-in role or changing the owner role's permissions. Can fail with
 /// [`Error::Unconfirmed`].
 #[tracing::instrument(skip_all)]
 pub async fn update(
@@ -130,10 +120,8 @@ pub async fn update(
     Ok(views::role(&after, &roster))
 }
 
-/// Deletes an org role that nobody holds, so that it makes nothing impossible that was possible.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission, [`Error::Conflict`] for a built-in or held one.
+/// Deletes an org role. Fails with [`Error::Conflict`] if the role is built in or has holders, so a deletion never
+/// makes a policy impossible to satisfy.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -155,7 +143,7 @@ pub async fn delete(system: &System, caller: &Caller, id: OrgRoleId) -> Result<(
 fn checked(id: OrgRoleId, built_in: bool, body: OrgRoleBody, roster: &Roster) -> Result<OrgRole, Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
-    // Roles that have the same name already can still be changed.
+    // Roles that already share a name can still be edited.
     let kept = roster.role(id).is_some_and(|before| before.name == name);
     if !kept && roster.roles().any(|other| other.id != id && names::same(&other.name, &name)) {
         errors.add("name", t!(directory.role_name_taken));
@@ -166,7 +154,7 @@ fn checked(id: OrgRoleId, built_in: bool, body: OrgRoleBody, roster: &Roster) ->
     Ok(errors.or(OrgRole { id, name, permissions, built_in })?)
 }
 
-/// Whether the caller holds what they want to give.
+/// Checks that the caller has every permission that they want to grant.
 fn held(given: &BTreeSet<Permission>, roster: &Roster, caller: &Caller) -> Result<(), Error> {
     let lacking = given.difference(&roster.permissions(caller.member)).next().copied();
     lacking.map_or(Ok(()), |lacking| Err(Error::Forbidden(lacking)))

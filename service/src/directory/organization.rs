@@ -9,18 +9,16 @@ use governance::event::Happening;
 use governance::wire::directory::{OrganizationBody, OrganizationView};
 use governance::{FieldErrors, Permission, Settings, Superseding};
 
-/// The organization of the caller.
+/// Returns the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<OrganizationView, Error> {
     let tx = reading(system, caller).await?;
     organizations::show(&tx, caller.organization).await
 }
 
-/// Changes name and settings. The slug stays, since addresses may hold it.
+/// Updates the name and settings. The slug never changes, because links can contain it.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`OrganizationBody`], a missing permission;
-/// [`Error::Conflict`] where another time zone would change a guarded policy.
+/// Fails with [`Error::Conflict`] if a new time zone would change a protected policy.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) -> Result<OrganizationView, Error> {
     let mut errors = FieldErrors::default();
@@ -29,9 +27,9 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
         timezone: input::zone(&mut errors, "timezone", &body.timezone),
         request_ttl: hours(&mut errors, "requestTtlHours", body.request_ttl_hours),
         approval_ttl: hours(&mut errors, "approvalTtlHours", body.approval_ttl_hours),
-        // Kept where nothing is said: below.
+        // A placeholder. It's set below, from the body or the current value.
         superseding: Superseding::default(),
-        // Another verb's.
+        // A placeholder. A separate operation updates the break-glass limits.
         break_glass: Limits::default(),
     };
 
@@ -56,7 +54,7 @@ pub async fn update(system: &System, caller: &Caller, body: OrganizationBody) ->
     Ok(after)
 }
 
-/// A time to live: 1 hour to 365 days.
+/// Validates a TTL in hours, which must be between 1 hour and 365 days.
 fn hours(errors: &mut FieldErrors, field: &str, hours: i64) -> TimeDelta {
     if !(1..=365 * 24).contains(&hours) {
         errors.add(field, t!(directory.hours_range));

@@ -1,4 +1,4 @@
-//! Projects. Deleting one passes the gate: [`crate::requests::gated::delete_project`].
+//! Operations on projects. Deleting one goes through the gate: see [`crate::requests::gated::delete_project`].
 
 use super::naming::Naming;
 use super::{former, reading, views};
@@ -12,7 +12,7 @@ use governance::resources::{Directory, Project};
 use governance::wire::directory::{ProjectBody, ProjectView};
 use governance::{FieldErrors, Permission, Place};
 
-/// The projects by slug, with their environments.
+/// Returns all projects with their environments, sorted by slug.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, Error> {
     let tx = reading(system, caller).await?;
@@ -22,10 +22,6 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ProjectView>, 
     Ok(projects)
 }
 
-/// One project.
-///
-/// # Errors
-/// [`Error::NotFound`].
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<ProjectView, Error> {
     let tx = reading(system, caller).await?;
@@ -33,11 +29,8 @@ pub async fn show(system: &System, caller: &Caller, id: ProjectId) -> Result<Pro
     directory.project(id).map(|project| views::project(project, &directory)).ok_or(Error::NotFound(t!(errors.project)))
 }
 
-/// Creates a project without environments.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`ProjectBody`], a missing permission, [`Error::Conflict`] where its name would lead
-/// out of a guarded policy.
+/// Creates a project without environments. Fails with [`Error::Conflict`] if it reuses a name in a way that would
+/// bypass a protected policy.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -68,11 +61,9 @@ pub async fn create(
     .await
 }
 
-/// Changes slug, name and other names. Pipelines that use an old one no longer find the project.
+/// Updates a project's slug, name and aliases. Pipelines that use a removed slug or alias no longer find the project.
 ///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`ProjectBody`], a missing permission, [`Error::Conflict`] where
-/// a new name would lead out of a guarded policy.
+/// Fails with [`Error::Conflict`] if it reuses a name in a way that would bypass a protected policy.
 #[tracing::instrument(skip_all)]
 pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: ProjectBody) -> Result<ProjectView, Error> {
     let tx = system.store.write_as(caller).await?;
@@ -93,7 +84,7 @@ pub async fn update(system: &System, caller: &Caller, id: ProjectId, body: Proje
     Ok(views::project(&after, &changed))
 }
 
-/// The project as the body wants it, with its other names.
+/// Validates the body, and returns the project and its aliases.
 fn checked(id: ProjectId, body: &ProjectBody, directory: &Directory) -> Result<(Project, Vec<String>), Error> {
     let mut errors = FieldErrors::default();
     let slug = input::slug(&mut errors, "slug", &body.slug);

@@ -1,4 +1,4 @@
-//! Teams. A policy that names a deleted one is reported as not satisfiable wherever it is seen.
+//! Operations on teams. A policy that names a deleted team is reported as unsatisfiable wherever it's shown.
 
 use super::{impact, reading, views};
 use crate::accounts::providers::Managed;
@@ -15,7 +15,7 @@ use governance::wire::directory::{TeamBody, TeamView};
 use governance::{FieldError, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
-/// The teams by name, with their members.
+/// Returns all teams with their members, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Error> {
     let tx = reading(system, caller).await?;
@@ -25,21 +25,21 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TeamView>, Err
     Ok(teams)
 }
 
-/// How many members a [`TeamSummary`] names.
+/// The maximum number of member names in a [`TeamSummary`].
 const NAMED: usize = 4;
 
-/// A team in a list for people.
+/// A row of the team list page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TeamSummary {
     pub id: TeamId,
     pub name: String,
-    /// The names of its first few members, active or not.
+    /// The names of the first few members, including deactivated ones.
     pub first_members: Vec<String>,
-    /// How many more members it has.
+    /// The number of members beyond `first_members`.
     pub other_members: usize,
 }
 
-/// The teams by name, each with a few of its members. Unlike [`list`], it takes no longer for large teams.
+/// Returns all teams with a few members each, sorted by name. Unlike [`list`], its cost doesn't grow with team size.
 #[tracing::instrument(skip_all)]
 pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSummary>, Error> {
     let tx = reading(system, caller).await?;
@@ -58,7 +58,7 @@ pub async fn summaries(system: &System, caller: &Caller) -> Result<Vec<TeamSumma
     Ok(teams)
 }
 
-/// The teams by name, to choose from. Quicker than [`list`], which names their members.
+/// Returns the teams for a picker, sorted by name. Faster than [`list`], which includes their members.
 #[tracing::instrument(skip_all)]
 pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     let tx = reading(system, caller).await?;
@@ -66,10 +66,6 @@ pub async fn choices(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error
     Ok(views::by_name(roster.teams().map(|team| Ref::new(team.id.0, &team.name))))
 }
 
-/// One team.
-///
-/// # Errors
-/// [`Error::NotFound`].
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: TeamId) -> Result<TeamView, Error> {
     let tx = reading(system, caller).await?;
@@ -77,10 +73,6 @@ pub async fn show(system: &System, caller: &Caller, id: TeamId) -> Result<TeamVi
     roster.team(id).map(|team| view(team, &roster)).ok_or(Error::NotFound(t!(errors.team)))
 }
 
-/// Creates a team.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`TeamBody`], a missing permission.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -105,11 +97,8 @@ pub async fn create(
     .await
 }
 
-/// Creates the teams of these names that don't exist yet, in a transaction that has locked the organization. The caller is
-/// the first member of each.
-///
-/// # Errors
-/// [`Error::Invalid`] with the field `newTeams`, a missing permission.
+/// Creates the named teams that don't exist yet, with the caller as their first member. The transaction must hold the
+/// organization's lock. Validation errors are reported under the field `newTeams`.
 pub(crate) async fn create_missing(
     tx: &Tx,
     system: &System,
@@ -122,7 +111,7 @@ pub(crate) async fn create_missing(
             continue;
         }
         tx.authorize(caller, Permission::MembersManage).await?;
-        // A service account is in no team.
+        // A service account can't be in a team.
         let members = roster.member(caller.member).map(|member| member.id.to_string()).into_iter().collect();
         let body = TeamBody { name: name.clone(), members };
         add(tx, system, caller, body, &roster).await.map_err(|error| match error {
@@ -136,7 +125,7 @@ pub(crate) async fn create_missing(
     Ok(())
 }
 
-/// Writes a new team, its members, and the events that tell of them.
+/// Inserts a team and its members, and records the events.
 async fn add(
     tx: &Tx,
     system: &System,
@@ -157,11 +146,7 @@ async fn add(
     Ok((team, wanted))
 }
 
-/// Changes name and members.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Invalid`] with the fields of [`TeamBody`], a missing permission,
-/// [`Error::Unconfirmed`].
+/// Updates a team's name and members. Can fail with [`Error::Unconfirmed`].
 #[tracing::instrument(skip_all)]
 pub async fn update(
     system: &System,
@@ -201,10 +186,7 @@ pub async fn update(
     Ok(views::team(id, &after.name, wanted, &roster))
 }
 
-/// Deletes a team; its members stay.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission, [`Error::Unconfirmed`].
+/// Deletes a team, but not its members. Can fail with [`Error::Unconfirmed`].
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Option<Digest>) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -221,7 +203,7 @@ pub async fn delete(system: &System, caller: &Caller, id: TeamId, confirmed: Opt
 fn checked(id: TeamId, body: TeamBody, roster: &Roster) -> Result<(Team, BTreeSet<MemberId>), Error> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
-    // Teams that have the same name already can still be changed.
+    // Teams that already share a name can still be edited.
     let kept = roster.team(id).is_some_and(|before| before.name == name);
     if !kept && roster.teams().any(|other| other.id != id && governance::names::same(&other.name, &name)) {
         errors.add("name", t!(directory.team_name_taken));
@@ -232,7 +214,7 @@ fn checked(id: TeamId, body: TeamBody, roster: &Roster) -> Result<(Team, BTreeSe
     Ok(errors.or((Team { id, name }, members))?)
 }
 
-/// The roster in which the team has these members.
+/// Returns a copy of the roster in which the team has exactly these members.
 fn with(id: TeamId, wanted: &BTreeSet<MemberId>, roster: &Roster) -> Roster {
     impact::with_members(roster, |member| {
         if wanted.contains(&member.id) {

@@ -1,16 +1,16 @@
-//! Changes that take a target out of a policy must be meant. Where changes of policies are protected, [`super::gates`] refuses
-//! them altogether.
+//! Ensures that a change removes a target from a policy only on purpose. If policy changes are protected,
+//! [`super::policy_guards`] rejects such changes outright.
 
 use crate::store::{Tx, facts};
 use crate::{Caller, Error};
 use governance::impact::{Impact, PolicyImpact};
 use governance::{Digest, Directory};
 
-/// How many targets of a policy the question names.
+/// The maximum number of targets per policy that the confirmation prompt lists.
 const MAX_NAMED_TARGETS: usize = 3;
 
-/// Refuses a change in which a field that was only left out takes a target out of a policy. `kept` is the same change with the
-/// field's current value.
+/// Rejects a change in which merely omitting `field` removes a target from a policy. `with_current_value` is the result
+/// of the same change if the field keeps its value.
 pub(super) async fn check_left_out(
     tx: &Tx,
     caller: &Caller,
@@ -24,15 +24,16 @@ pub(super) async fn check_left_out(
     Err(Error::Conflict(t!(directory.left_out_field_uncovers, field, target, policy)))
 }
 
-/// Whether to ask before a change takes targets out of policies.
+/// Whether a change that removes targets from policies needs confirmation.
 #[derive(Clone, Copy)]
 pub(super) enum Consent {
-    /// A program said what it wants.
+    /// No confirmation is needed, because the caller is an API client.
     Implied,
-    /// A person must have seen the question. Holds the digest of the one that they confirmed.
+    /// A person must confirm. Holds the digest of the impact that they confirmed, if any.
     Required(Option<Digest>),
 }
 
+/// Fails with [`Error::Unconfirmed`] if the change removes targets from policies without the required confirmation.
 pub(super) async fn check_consent(
     tx: &Tx,
     caller: &Caller,

@@ -1,4 +1,4 @@
-//! The directory as the doors show it.
+//! Converts directory entities to the views that the API and the pages show.
 
 use governance::ids::{MemberId, TeamId};
 use governance::names::sort_key;

@@ -1,4 +1,4 @@
-//! What an executor reports.
+//! Handles the status reports that executors send to their callback URL.
 
 use crate::store::{executions, requests};
 use crate::{Error, System};
@@ -7,12 +7,11 @@ use governance::machine_text::{Keep, storable};
 use governance::wire::executors::{CallbackBody, CallbackTaken};
 use governance::{Refusal, Timestamp};
 
-/// Takes a report from whoever knows the secret in the callback's address. The first one acknowledges the request;
-/// a final one is taken once, as the result of the claim.
+/// Accepts a status report, authenticated only by the secret in the callback URL. The first report acknowledges the
+/// request. A final report is accepted once, and becomes the result of the claim.
 ///
-/// # Errors
-/// [`Error::NotFound`] for a secret that is none, [`Refusal::CallbackSpent`] after
-/// the result, and after the time limit.
+/// Fails with [`Error::NotFound`] for an unknown secret, and with [`Refusal::CallbackSpent`] after the final report or
+/// the time limit.
 #[tracing::instrument(skip_all)]
 pub async fn report(system: &System, secret: &str, body: &CallbackBody) -> Result<CallbackTaken, Error> {
     let detail = storable(body.detail.trim(), Keep::BothEnds);
@@ -34,7 +33,7 @@ pub async fn report(system: &System, secret: &str, body: &CallbackBody) -> Resul
             execution.acknowledged_at.get_or_insert(now);
             execution.last_error = None;
             executions::update(&tx, &execution).await?;
-            let claim = execution.claim.ok_or_else(|| Error::internal("what was sent was claimed"))?;
+            let claim = execution.claim.ok_or_else(|| Error::internal("a sent execution has no claim"))?;
             let result = if succeeded { Ok(detail) } else { Err(detail) };
             let outcome = loaded.request.clone().report_for(&facts, &execution.of, claim, result, now)?;
             requests::record(&tx, &loaded, &outcome, &facts).await?;

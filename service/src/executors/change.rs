@@ -1,4 +1,4 @@
-//! Changing an executor.
+//! Updates an executor.
 
 use super::{view, writing};
 use crate::store::events::About;
@@ -11,12 +11,11 @@ use governance::time::length_in_words;
 use governance::wire::executors::{ExecutorChange, ExecutorView};
 use messages::outgoing::ExecutorSettings;
 
-/// Changes address, actions and time limit, and whether it carries anything out. What it was given
-/// stays in its hands, at the address that it had at the claim, and fails where the executor is disabled before it
-/// acknowledged. What it was not given yet and does not carry out any more is for callers again.
+/// Updates an executor's URL, actions, time limit and enabled state.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`ExecutorChange`], [`Error::NotFound`], a missing permission.
+/// Requests that were already sent stay with the executor, at the URL that it had when they were claimed. They fail if
+/// the executor is disabled before it acknowledges them. Unsent requests that it no longer covers become claimable by
+/// callers again.
 #[tracing::instrument(skip_all)]
 pub async fn change(
     system: &System,
@@ -29,7 +28,7 @@ pub async fn change(
     let wanted = ExecutorSettings::check(body, directory.actions(), system.egress())?;
     let mut changes = Vec::new();
     if executor.url != wanted.endpoint.as_str() {
-        // The path may hold a secret, and the log is kept for ever.
+        // Record only the host, because the path can contain a secret and the audit log is permanent.
         changes.push(t!(webhooks.changed_address, host = wanted.endpoint.host()));
     }
     if executor.actions != wanted.actions {

@@ -1,4 +1,4 @@
-//! Making an executor.
+//! Creates an executor.
 
 use super::{view, writing};
 use crate::store::events::About;
@@ -12,11 +12,11 @@ use governance::wire::executors::{ExecutorBody, ExecutorCreated};
 use governance::{Directory, FieldErrors, Place};
 use messages::outgoing::ExecutorSettings;
 
-/// Makes an executor for a project or cluster, and shows its secret, once. It carries out what is approved from now on.
+/// Creates an executor for a project or cluster, and returns its secret this one time. The executor runs requests that
+/// are approved from now on.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`ExecutorBody`]; a missing permission; [`Error::Conflict`] where the
-/// key made one before, since its secret can't be shown again.
+/// Fails with [`Error::Conflict`] if the idempotency key has already created an executor, because the secret can't be
+/// shown again.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -44,7 +44,7 @@ pub async fn create(
     .await
 }
 
-/// The executor that is meant: its place has none yet.
+/// Validates the body and builds the executor. The project or cluster must not have one yet.
 async fn checked(
     tx: &Tx,
     system: &System,
@@ -68,7 +68,7 @@ async fn checked(
     }
     errors.or(())?;
     let (Some(place), Some(settings)) = (place, settings) else {
-        return Err(Error::internal("an executor without errors is complete"));
+        return Err(Error::internal("a validated executor lacks its place or settings"));
     };
     Ok(Executor {
         id: system.new_id(),

@@ -1,4 +1,4 @@
-//! Removing an executor.
+//! Deletes an executor.
 
 use super::writing;
 use crate::store::events::About;
@@ -7,11 +7,8 @@ use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::ExecutorId;
 
-/// Removes an executor. Callers carry out what it has not been given yet. What it has acknowledged it may still report
-/// on; what it has not fails.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Deletes an executor. Unsent requests become claimable by callers again. The executor can still report on requests
+/// that it has acknowledged, and those it hasn't acknowledged fail.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: ExecutorId) -> Result<(), Error> {
     let (tx, directory) = writing(system, caller).await?;

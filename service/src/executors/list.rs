@@ -1,4 +1,4 @@
-//! Looking at executors, and at what is or was in their hands.
+//! Reads executors and their executions.
 
 use super::{execution_view, reading, view};
 use crate::store::{executions as store, executors};
@@ -7,10 +7,7 @@ use governance::Place;
 use governance::ids::ExecutorId;
 use governance::wire::executors::{ExecutionRow, ExecutorView};
 
-/// The executors, the oldest first. Never their secrets.
-///
-/// # Errors
-/// A missing permission.
+/// Returns all executors, oldest first, without their secrets.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>, Error> {
     let (tx, directory) = reading(system, caller).await?;
@@ -18,10 +15,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ExecutorView>,
     Ok(all.into_iter().map(|executor| view(system, executor, &directory)).collect())
 }
 
-/// That of a project or cluster, if it has one.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the executor of a project or cluster, if it has one.
 #[tracing::instrument(skip_all)]
 pub async fn of(system: &System, caller: &Caller, place: Place) -> Result<Option<ExecutorView>, Error> {
     let (tx, directory) = reading(system, caller).await?;
@@ -30,20 +24,13 @@ pub async fn of(system: &System, caller: &Caller, place: Place) -> Result<Option
     Ok(found.map(|executor| view(system, executor, &directory)))
 }
 
-/// One executor.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: ExecutorId) -> Result<ExecutorView, Error> {
     let (tx, directory) = reading(system, caller).await?;
     Ok(view(system, executors::show(&tx, caller.organization, id).await?, &directory))
 }
 
-/// The newest executions of an executor, `limit` at most, the newest first.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Returns up to `limit` of an executor's executions, newest first.
 #[tracing::instrument(skip_all)]
 pub async fn executions(
     system: &System,

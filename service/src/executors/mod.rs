@@ -1,8 +1,8 @@
-//! Executors: webhooks that carry approved requests out, one a project or cluster.
+//! Executors are webhooks that run approved requests. A project or cluster can have one.
 //!
-//! A request comes into an executor's hands in the transaction in which it is approved
-//! (`store/executions/following.rs`). From there [`crate::outbox::Executions`] is the workers' side, and [`callback`] the executor's.
-//! What is set up here needs `resources.manage`.
+//! A request is assigned to its executor in the transaction that approves it (`store/executions/following.rs`). Workers
+//! then send it through [`crate::outbox::Executions`], and the executor reports back through [`callback`]. Managing
+//! executors needs `resources.manage`.
 
 pub mod callback;
 mod change;
@@ -27,7 +27,7 @@ use crate::{Caller, Error, System};
 use governance::wire::executors::ExecutorView;
 use governance::{Directory, Permission};
 
-/// A transaction that changes the executors of an organization.
+/// Begins a write transaction, checks `resources.manage`, and loads the directory.
 async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
@@ -35,7 +35,7 @@ async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Directory), Er
     Ok((tx, directory))
 }
 
-/// A transaction that reads them.
+/// Begins a read transaction, checks `resources.manage`, and loads the directory.
 async fn reading(system: &System, caller: &Caller) -> Result<(Tx, Directory), Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::ResourcesManage).await?;
@@ -43,7 +43,6 @@ async fn reading(system: &System, caller: &Caller) -> Result<(Tx, Directory), Er
     Ok((tx, directory))
 }
 
-/// The executor as the doors show it.
 fn view(system: &System, executor: Executor, directory: &Directory) -> ExecutorView {
     views::executor_view(executor, directory, system.now())
 }

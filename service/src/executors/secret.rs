@@ -1,4 +1,4 @@
-//! A new secret for an executor.
+//! Rotates an executor's signing secret.
 
 use super::writing;
 use crate::store::events::About;
@@ -8,10 +8,8 @@ use governance::event::Happening;
 use governance::ids::ExecutorId;
 use messages::webhooks::{RotateBody, SecretRotated};
 
-/// Rotates the secret, as that of a webhook: for a while what is sent is signed with both.
-///
-/// # Errors
-/// [`Error::Invalid`] with `keepPreviousHours`, [`Error::NotFound`], a missing permission.
+/// Rotates the secret. As with webhooks, messages are signed with both the old and the new secret for
+/// `keepPreviousHours`.
 #[tracing::instrument(skip_all)]
 pub async fn rotate(
     system: &System,

@@ -1,4 +1,4 @@
-//! Executors and executions as the doors show them.
+//! Converts executors and executions to the views that the API and the pages show.
 
 use crate::store::executions::Execution;
 use crate::store::executors::Executor;
@@ -27,7 +27,7 @@ pub(super) fn executor_view(executor: Executor, directory: &Directory, now: Time
     }
 }
 
-/// How an execution stands, for whoever may not resume it.
+/// Builds the view of an execution, with `can_resume` set to false.
 pub(crate) fn execution_view(execution: &Execution) -> ExecutionView {
     let Execution { id, state, attempts, last_status, deadline, acknowledged_at, ended_at, .. } = *execution;
     ExecutionView {

@@ -1,4 +1,4 @@
-//! The caller's own follow-ups.
+//! The caller's open follow-up tasks from break-glass reviews.
 
 use crate::store::follow_ups::{self, Row};
 use crate::{Caller, Error, System};
@@ -6,20 +6,20 @@ use chrono::NaiveDate;
 use governance::ids::{BreakGlassSessionId, FollowUpId};
 use governance::wire::directory::TokenScope;
 
-/// How many are shown.
 const MOST: u64 = 10;
 
-/// Something that the review of a session asks of the caller.
+/// A task that the review of a break-glass session assigned to the caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnFollowUp {
     pub id: FollowUpId,
-    /// The session whose review asks for it.
+    /// The session whose review created the task.
     pub session: BreakGlassSessionId,
+    /// The description of the task.
     pub what: String,
     pub due: NaiveDate,
 }
 
-/// What the caller still has to do, the earliest due first.
+/// Returns the caller's open follow-ups, earliest due date first.
 #[tracing::instrument(skip_all)]
 pub async fn follow_ups(system: &System, caller: &Caller) -> Result<Vec<OwnFollowUp>, Error> {
     caller.scope(TokenScope::RequestsRead)?;

@@ -1,5 +1,5 @@
-//! What only the first page shows: how far a new organization is, what failed lately, and what reviews of break-glass
-//! sessions ask of the reader.
+//! Data for the home page: a new organization's setup progress, recent failures, and the caller's follow-ups from
+//! break-glass reviews.
 
 mod follow_ups;
 mod set_up;

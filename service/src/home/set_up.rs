@@ -1,4 +1,4 @@
-//! How far a new organization is on its way to the first approval.
+//! A new organization's progress towards its first approval.
 
 use crate::store::{facts, first_approval};
 use crate::{Caller, Error, System};
@@ -6,21 +6,22 @@ use governance::policy::Mode;
 use governance::wire::directory::TokenScope;
 use governance::{Facts, Permission};
 
-/// What it takes to the first approval, and whether it is there.
+/// The setup steps that lead to the first approval, and whether each is done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SetUp {
-    /// There is an environment or a cluster that can be protected.
+    /// An environment or a cluster exists that a policy can protect.
     pub has_target: bool,
-    /// A policy requires approval somewhere.
+    /// At least one binding enforces a policy.
     pub is_protected: bool,
     /// Someone besides the first member can approve.
     pub has_approvers: bool,
 }
 
-/// The permissions that it takes to add something.
+/// Members with any of these permissions can complete a setup step.
 const NEEDED: [Permission; 3] = [Permission::ResourcesManage, Permission::PoliciesManage, Permission::MembersManage];
 
-/// What is there, for members who can add the rest; `None` once people approved a request.
+/// Returns the setup progress. Returns `None` if the caller can't complete any step, or once a person has approved a
+/// request.
 #[tracing::instrument(skip_all)]
 pub async fn set_up(system: &System, caller: &Caller) -> Result<Option<SetUp>, Error> {
     caller.scope(TokenScope::RequestsRead)?;

@@ -1,4 +1,4 @@
-//! Requests that failed or expired lately.
+//! Requests that recently failed or expired.
 
 use crate::store::{facts, log};
 use crate::{Caller, Error, System, requests};
@@ -8,11 +8,10 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
 use governance::{StateName, Timestamp};
 
-/// How many are shown.
 const MOST: u64 = 10;
 
-/// The requests that failed or expired since an instant, the last one first. Reads the newest such events alone, along
-/// the index of their kinds.
+/// Returns the requests that failed or expired since `since`, newest first. Reads only the newest matching events,
+/// using the index on event kind.
 #[tracing::instrument(skip_all)]
 pub async fn troubles(system: &System, caller: &Caller, since: Timestamp) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;

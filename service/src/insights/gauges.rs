@@ -1,4 +1,4 @@
-//! The figures of all organizations as a monitoring system reads them, again and again.
+//! Insights of all organizations, for a monitoring system to poll.
 
 use super::figures;
 use crate::store::organizations;
@@ -6,7 +6,7 @@ use crate::{Error, System};
 use governance::insights::Period;
 use governance::wire::insights::InsightsView;
 
-/// What is watched of one organization.
+/// The monitored figures of one organization.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Gauges {
     /// The organization's slug.
@@ -15,7 +15,7 @@ pub struct Gauges {
     pub week: InsightsView,
 }
 
-/// The figures of every organization, for the server's own administrator.
+/// Returns the figures of every organization, for the server's operator.
 #[tracing::instrument(skip_all)]
 pub async fn gauges(system: &System) -> Result<Vec<Gauges>, Error> {
     let tx = system.store.read().await?;

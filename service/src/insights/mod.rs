@@ -1,4 +1,5 @@
-//! Insights: how long requests wait for people, what is pending, and what is worth a look. All of it needs `audit.read`.
+//! Insights: how long requests wait for approvers, how many are pending, and notable approval patterns. Needs
+//! `audit.read`.
 
 mod gauges;
 mod recent;
@@ -29,19 +30,17 @@ use governance::{Facts, Permission, Roster, StateName, Timestamp};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// How many policies, teams and projects are listed.
+/// The maximum number of rows in each breakdown by policy, team or project.
 const LISTED: usize = 50;
 
-/// How many people and pairs are listed.
+/// The maximum number of quick approvers, and of mutually approving pairs, that are listed.
 const PATTERNS: usize = 20;
 
-/// How many events may be uncounted without a word: the worker is about to count them.
+/// Up to this many uncounted events don't mark the figures as incomplete, because the worker is about to count them.
 const BEHIND: i64 = 1_000;
 
-/// The figures of the period that ends with a day of the organization, today when absent. Needs `audit.read`.
-///
-/// # Errors
-/// A missing permission; [`Error::Invalid`] for a day that is still to come.
+/// Returns the figures for the period that ends on `until`, a day in the organization's time zone. `until` defaults to
+/// today and can't be in the future. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn show(
     system: &System,
@@ -93,7 +92,7 @@ async fn figures(
     })
 }
 
-/// The last day that is asked for, from 1970 on: databases know no others for certain.
+/// Returns the period's last day. Days before 1970 are clamped, because the databases don't support them reliably.
 fn last_day(until: Option<NaiveDate>, facts: &Facts, now: Timestamp) -> Result<NaiveDate, Error> {
     let today = now.with_timezone(&facts.settings.timezone).date_naive();
     match until {
@@ -103,7 +102,7 @@ fn last_day(until: Option<NaiveDate>, facts: &Facts, now: Timestamp) -> Result<N
     }
 }
 
-/// The counts of all days together, and the waits of each step.
+/// Returns the total counts of all days, and the wait times for each step (day or week) of the period.
 fn add_up(days: &[(NaiveDate, String)], period: Period, last: NaiveDate) -> Result<(Counts, Vec<StepView>), Error> {
     let days = stored::read(days)?;
     let mut total = Counts::default();
@@ -133,7 +132,7 @@ fn length(histogram: &Histogram) -> Option<LengthView> {
     Some(LengthView { median_seconds, p90_seconds })
 }
 
-/// The parts with the most requests.
+/// Returns the groups with the most decided requests.
 fn groups<K>(parts: &BTreeMap<K, Waits>, name: impl Fn(&K) -> Ref) -> Vec<GroupView> {
     let mut parts: Vec<(&K, &Waits)> = parts.iter().collect();
     parts.sort_by_key(|(_, waits)| std::cmp::Reverse(waits.decision.count()));
@@ -150,7 +149,7 @@ async fn projects(tx: &Tx, organization: OrganizationId, total: &Counts) -> Resu
     Ok(groups(&total.projects, |id| Ref::new(id.0, names.get(id).map_or(t!(insights.former_project), String::as_str))))
 }
 
-/// How many requests are pending, by age.
+/// Counts the pending requests in each age range.
 async fn pending(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<Vec<AgeView>, Error> {
     let ranges = Age::ALL.map(|age| age.opened(now));
     let mut counts = [0; Age::ALL.len()];
@@ -199,7 +198,7 @@ async fn break_glass(
     })
 }
 
-/// Policies that apply somewhere and never did to a request.
+/// Returns the bound policies that have never applied to a request.
 async fn unused(tx: &Tx, organization: OrganizationId, facts: &Facts) -> Result<Vec<Ref>, Error> {
     let never = stored::never_applied(tx, organization).await?;
     let bound = never.into_iter().filter(|id| facts.policies.bindings_of(*id).next().is_some());
@@ -210,7 +209,7 @@ async fn unused(tx: &Tx, organization: OrganizationId, facts: &Facts) -> Result<
     Ok(unused)
 }
 
-/// A part whose requests are listed, as it is stored.
+/// Returns the ID under which a segment's requests are stored. `None` means the whole organization.
 fn part_id(part: Option<Part>, organization: OrganizationId) -> Uuid {
     match part {
         None => organization.0,

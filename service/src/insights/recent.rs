@@ -1,4 +1,5 @@
-//! The figures of the first page: the last 7 days, compared with the 7 before. They take as long after years as after a week.
+//! The home page's figures: the last 7 days, compared with the 7 before. The cost doesn't grow with the length of the
+//! history.
 
 use crate::store::cache::open_requests::look;
 use crate::store::{break_glass, facts, insights as stored};
@@ -8,32 +9,29 @@ use governance::insights::{Histogram, Period, Span};
 use governance::time::start_of_day;
 use governance::{Permission, StateName, Timestamp};
 
-/// A figure, and the same of the period before.
+/// A figure for the current period and for the previous one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Compared<T> {
     pub now: T,
     pub before: T,
 }
 
-/// What a lead looks at first.
+/// The headline figures of the last 7 days.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Recent {
     /// The last 7 days, in the organization's time zone.
     pub days: Span,
-    /// How many requests were approved or rejected.
+    /// The number of requests that were approved or rejected.
     pub decided: Compared<u64>,
-    /// Half of them were decided within so many seconds; `None` where none was.
+    /// The median time to a decision, or `None` if no request was decided.
     pub median_seconds: Compared<Option<u64>>,
-    /// How many requests skipped approval, by the start of their break-glass session.
+    /// The number of requests that skipped approval, counted in the period in which their break-glass session started.
     pub skipped: Compared<u64>,
-    /// When the oldest pending request was opened.
+    /// The time at which the oldest pending request was opened.
     pub oldest_pending: Option<Timestamp>,
 }
 
-/// The figures of the last days. Needs `audit.read`.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the figures of the last 7 days. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn recent(system: &System, caller: &Caller) -> Result<Recent, Error> {
     let tx = system.store.read().await?;

@@ -1,4 +1,4 @@
-//! The requests behind a figure.
+//! Lists the requests that make up a figure in the insights.
 
 use super::{last_day, part_id};
 use crate::page::Seek;
@@ -12,25 +12,25 @@ use governance::insights::{Period, Span};
 use governance::wire::insights::DecidedView;
 use governance::wire::{Page, Ref};
 
-/// Whose requests a figure is made of.
+/// The subset of requests that a figure covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     Policy(TemplateId),
-    /// Members of the team reviewed them.
+    /// Requests that members of the team reviewed.
     Team(TeamId),
     Project(ProjectId),
-    /// This member approved them within seconds.
+    /// Requests that this member approved within seconds.
     QuickApprover(MemberId),
-    /// Approved requests of one member that the other one approved.
+    /// Approved requests of `requester` that `approver` approved.
     Pair {
         requester: MemberId,
         approver: MemberId,
     },
-    /// They expired before anyone decided. No other part has these.
+    /// Requests that expired before a decision. No other segment includes them.
     Expired,
 }
 
-/// A [`Part`] with names in place of ids.
+/// A [`RequestSegment`] with names instead of IDs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NamedPart {
     Policy(String),
@@ -41,23 +41,20 @@ pub enum NamedPart {
     Expired,
 }
 
-/// What to look for.
+/// A filter for the requests behind a figure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RequestFilter {
-    /// The first day; that of the last month when absent.
+    /// The first day. Defaults to the start of the month-long period that ends on `until`.
     pub from: Option<NaiveDate>,
-    /// The last day; today when absent.
+    /// The last day. Defaults to today.
     pub until: Option<NaiveDate>,
-    /// All decided requests when absent.
+    /// The segment to list. Defaults to all decided requests.
     pub part: Option<Part>,
-    /// Only those that waited at least so many seconds for their decision.
+    /// The minimum wait for a decision, in seconds.
     pub at_least: Option<u64>,
 }
 
-/// Decided or expired requests, the latest day first. Needs `audit.read`.
-///
-/// # Errors
-/// A missing permission; [`Error::Invalid`] for days that are none, or a cursor.
+/// Returns decided or expired requests, most recent day first. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn requests(
     system: &System,
@@ -102,10 +99,7 @@ pub async fn requests(
     Ok(Page { items: found.into_iter().filter_map(view).collect(), next })
 }
 
-/// The names of a part, as the figures show them, also if it was deleted. Needs `audit.read`.
-///
-/// # Errors
-/// A missing permission.
+/// Resolves a segment's IDs to the names that the figures show, including those of deleted items. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn named_part(system: &System, caller: &Caller, part: Part) -> Result<NamedPart, Error> {
     let tx = system.store.read().await?;

@@ -1,4 +1,4 @@
-//! The waits of a period as a table for spreadsheets, by the same rules as an export of the audit log.
+//! Exports a period's wait times as CSV, using the same escaping as the audit log export.
 
 use crate::audit::export::csv::{harmless, written};
 use crate::store::organizations;
@@ -7,7 +7,7 @@ use chrono::NaiveDate;
 use governance::insights::Period;
 use governance::wire::insights::{LengthView, WaitsView};
 
-/// What the columns are called, in their order.
+/// The column headers, in order.
 const COLUMNS: [&str; 10] = [
     "by",
     "id",
@@ -21,19 +21,16 @@ const COLUMNS: [&str; 10] = [
     "decisionP90Seconds",
 ];
 
-/// A file.
+/// A CSV file of wait times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table {
-    /// "countersign-insights-acme-2026-01-07.csv".
+    /// The download name, such as "countersign-insights-acme-2026-01-07.csv".
     pub file_name: String,
     pub bytes: Vec<u8>,
 }
 
-/// The waits that [`super::show`] gives, a row each: of all requests, by day or week, policy, team and project. Needs
-/// `audit.read`.
-///
-/// # Errors
-/// As [`super::show`].
+/// Exports the wait times from [`super::show`]: one row for all requests, then one per day or week, policy, team and
+/// project. Needs `audit.read`.
 #[tracing::instrument(skip_all)]
 pub async fn table(system: &System, caller: &Caller, period: Period, until: Option<NaiveDate>) -> Result<Table, Error> {
     let view = super::show(system, caller, period, until).await?;

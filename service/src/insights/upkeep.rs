@@ -1,5 +1,5 @@
-//! Counts what the logs of all organizations tell of decided requests. A worker calls it every few seconds. After an
-//! upgrade it begins with the oldest event.
+//! Aggregates decided requests from the audit logs of all organizations. A worker runs it every few seconds. After an
+//! upgrade, it starts from the oldest event.
 
 use crate::store::facts;
 use crate::store::insights::counting::{self, Piece};
@@ -8,14 +8,14 @@ use governance::ids::RequestId;
 use governance::insights::Ended;
 use std::collections::BTreeMap;
 
-/// How many events are counted in one transaction: others wait for it.
+/// The number of events counted in one transaction. Other writers wait for that transaction.
 const EVENTS: i64 = 1_000;
 
-/// How many such pieces of each log are counted in one round.
+/// The maximum number of batches counted per audit log in one round.
 const PIECES: usize = 50;
 
-/// One round. Gives whether there is nothing left to count. What goes wrong with one organization is logged and leaves the
-/// others alone.
+/// Runs one round, and returns whether all events are counted. A failure in one organization is logged and doesn't
+/// affect the others.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<bool, Error> {
     for _ in 0..PIECES {
@@ -26,7 +26,7 @@ pub async fn run(system: &System) -> Result<bool, Error> {
                 Ok(()) => done += 1,
                 Err(error) => {
                     let error = &error as &dyn std::error::Error;
-                    tracing::error!(organization = %piece.organization, error, "insights were not counted yet");
+                    tracing::error!(organization = %piece.organization, error, "failed to count events for insights");
                 }
             }
         }
@@ -38,7 +38,7 @@ pub async fn run(system: &System) -> Result<bool, Error> {
 }
 
 async fn count(system: &System, piece: Piece) -> Result<(), Error> {
-    // Nobody who writes waits for the reading.
+    // Load in a read transaction first, so that writers don't wait for these queries.
     let (ended, zone, roster) = {
         let tx = system.store.read().await?;
         let zone = facts::settings(&tx, piece.organization).await?.timezone;

@@ -1,4 +1,4 @@
-//! What one member's letters are made of.
+//! Composes the emails for one member from their queued mails.
 
 use crate::requests::brief;
 use crate::store::entities::notifications::Model as Told;
@@ -15,15 +15,15 @@ use messages::brief::{Brief, SessionBrief};
 use messages::mail::{AlertNews, Due, Letter, News, Occasion, Post, Tidings, letter};
 use std::collections::BTreeSet;
 
-/// All that is needed to write to one member.
+/// The data needed to compose emails for one member.
 pub(crate) struct Desk {
     organization: OrganizationRef,
     member: MemberId,
     facts: Facts,
     pub(crate) quiet: Option<QuietHours>,
-    /// The kinds that they do not want by email, or not at all.
+    /// The notification kinds that the member has muted or turned off for email.
     unwanted: BTreeSet<NotificationKind>,
-    /// Their notifications of the requests that are told of.
+    /// The member's notifications for the requests that the due mails are about.
     told: Vec<Told>,
 }
 
@@ -60,12 +60,13 @@ impl Desk {
         }
     }
 
-    /// The name and the address of the member; `None` where they are not active any more.
+    /// Returns the member's name and email address, or `None` if they're no longer active.
     pub(crate) fn address(&self) -> Option<(&str, &str)> {
         self.facts.roster.active(self.member).map(|member| (member.name.as_str(), member.email.as_str()))
     }
 
-    /// Whether a mail is still worth sending: unread and not handled, or handled and not told of yet.
+    /// Determines whether a mail is stale. A mail about a notification is worth sending while the notification is
+    /// unread and unhandled. A "handled" mail is worth sending only if the notification is handled.
     pub(crate) fn judge(&self, mail: Mail) -> Due<Mail> {
         let occasion = mail.occasion;
         let told = self.notification(&mail);
@@ -83,11 +84,11 @@ impl Desk {
         let of = |kind: NotificationKind| {
             self.told.iter().find(move |told| told.request_id == request.0 && told.kind == kind.key())
         };
-        // Who was told only that it waits too long hears that this is handled.
+        // A member who only got the escalation is also notified when the request is handled.
         of(kind).or_else(|| (mail.occasion == Occasion::Handled).then(|| of(NotificationKind::Escalated)).flatten())
     }
 
-    /// The letter that these mails become; `None` where what they tell is gone.
+    /// Composes one email from these mails. Returns `None` if the events or notifications behind them no longer exist.
     pub(crate) async fn compose(&self, tx: &Tx, system: &System, mails: &[Mail]) -> Result<Option<Letter>, Error> {
         for mail in mails {
             match mail.occasion {
@@ -122,14 +123,14 @@ impl Desk {
         letter(tidings, &post)
     }
 
-    /// The break-glass session that an event belongs to.
+    /// Loads the break-glass session that an event belongs to.
     async fn session(&self, tx: &Tx, event: &EventView) -> Result<Option<SessionBrief>, Error> {
         let Some(session) = &event.session else { return Ok(None) };
         let kept = break_glass::read(tx, self.organization.id, session.id).await?;
         Ok(Some(SessionBrief::of(&kept.session, &self.facts.roster, &self.facts.directory)))
     }
 
-    /// The request for which approvals were bypassed, where an event tells of that.
+    /// Loads the request that skipped approval, if the event is a break-glass bypass.
     async fn bypassed(&self, tx: &Tx, system: &System, event: &EventView) -> Result<Option<Brief>, Error> {
         let Some(request) = event.request.as_ref().filter(|_| event.kind == Some(EventKind::BreakGlassBypassed)) else {
             return Ok(None);
@@ -162,11 +163,12 @@ impl Desk {
         Ok(news)
     }
 
-    /// The notification that a mail tells of, as the mail tells it.
+    /// Returns a mail's notification. For a "handled" mail, `handled_by` is set to the mail's event.
     fn told_by(&self, mail: &Mail) -> Option<Told> {
         let mut told = self.notification(mail)?.clone();
         if let (Occasion::Handled, Some(event)) = (mail.occasion, mail.event) {
-            // It may have been handled for them by a review that decided nothing: they are told of what did.
+            // A review that decided nothing can have handled the notification. The mail must name the deciding event
+            // instead.
             told.handled_by = Some(event.0);
         }
         Some(told)

@@ -1,5 +1,5 @@
-//! Email for members: composing it, and the operations for its status, tests and retries, which need `organization.manage`.
-//! [`crate::outbox`] sends it.
+//! Email to members: composing it, and the operations to view its status, send a test and retry, which need
+//! `organization.manage`. [`crate::outbox`] sends the mails.
 
 pub(crate) mod composing;
 mod settings;

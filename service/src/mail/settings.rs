@@ -1,4 +1,4 @@
-//! How mail stands in an organization.
+//! Operations on an organization's mail: delivery status, test mails and retries.
 
 use crate::store::{Tx, facts, mails};
 use crate::{Caller, Error, System};
@@ -8,20 +8,19 @@ use governance::{Permission, Timestamp};
 use messages::mail::Occasion;
 use uuid::Uuid;
 
-/// How many mails that failed are shown.
 const SHOWN: u64 = 50;
 
-/// How mail stands.
+/// The mail delivery status of an organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overview {
-    /// The sender; `None` where the configuration names no mail server.
+    /// The sender address, or `None` if no mail server is configured.
     pub from: Option<String>,
     pub waiting: u64,
-    /// Sent within the last day.
+    /// The number of mails sent in the last 24 hours.
     pub sent: u64,
-    /// Given up.
+    /// The number of mails that are no longer retried.
     pub failed: u64,
-    /// The newest that did not arrive, or not yet.
+    /// The most recent mails that failed, including those that are still being retried.
     pub failures: Vec<FailedMail>,
 }
 
@@ -33,12 +32,14 @@ pub struct FailedMail {
     pub occasion: Occasion,
     pub created_at: Timestamp,
     pub attempts: u32,
-    /// Why, as a sentence without a full stop.
+    /// The last error, as a sentence without a full stop.
     pub error: String,
-    /// Whether it is tried no more.
+    /// Whether retries have stopped.
     pub given_up: bool,
 }
 
+/// Begins a write transaction and checks `organization.manage`. Fails with [`Error::Conflict`] if no mail server is
+/// configured.
 async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
@@ -48,10 +49,7 @@ async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
     Ok(tx)
 }
 
-/// How mail stands in the caller's organization.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the mail delivery status of the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn overview(system: &System, caller: &Caller) -> Result<Overview, Error> {
     let tx = system.store.read().await?;
@@ -77,10 +75,7 @@ pub async fn overview(system: &System, caller: &Caller) -> Result<Overview, Erro
     })
 }
 
-/// Puts a test on its way to the caller. It is no event of the log.
-///
-/// # Errors
-/// [`Error::TokenForbidden`], [`Error::Conflict`] where no mail server is configured, a missing permission.
+/// Queues a test mail to the caller, without recording an audit event. Not available to tokens.
 #[tracing::instrument(skip_all)]
 pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
     caller.in_person(t!(errors.get_emails))?;
@@ -89,11 +84,10 @@ pub async fn test(system: &System, caller: &Caller) -> Result<(), Error> {
     tx.commit().await
 }
 
-/// Sends mails that were given up again: one of them, or all. What is no longer worth telling is dropped. Gives how many.
+/// Requeues the mail `mail_id`, or all mails whose retries have stopped, and returns how many. Mails that have become
+/// stale are dropped.
 ///
-/// # Errors
-/// [`Error::NotFound`] for one that was not given up, or is another organization's; [`Error::Conflict`] where no mail
-/// server is configured; a missing permission.
+/// Fails with [`Error::NotFound`] unless `mail_id` is a mail of this organization whose retries have stopped.
 #[tracing::instrument(skip_all)]
 pub async fn retry(system: &System, caller: &Caller, one: Option<Uuid>) -> Result<u64, Error> {
     let tx = writing(system, caller).await?;

@@ -1,4 +1,4 @@
-//! A member's own alerts: what they must see, whether they want to or not (docs/rules.md, section 9).
+//! A member's alerts: security notifications that they can't turn off (docs/rules.md, section 9).
 
 use super::own;
 use super::read::writing;
@@ -10,13 +10,9 @@ use governance::ids::EventId;
 use governance::wire::Page;
 use governance::wire::notifications::{AlertView, AlertsReadBody, Unread};
 
-/// The most that are named at once.
 const MOST: usize = 500;
 
-/// The caller's alerts, the newest first; only the unread if wanted.
-///
-/// # Errors
-/// [`Error::TokenForbidden`]; [`Error::Invalid`] for a cursor that is none.
+/// Returns the caller's alerts, newest first.
 #[tracing::instrument(skip_all)]
 pub async fn list_alerts(
     system: &System,
@@ -33,11 +29,8 @@ pub async fn list_alerts(
     Ok(Page { items, next })
 }
 
-/// Marks some or all of the caller's alerts as read. Events of which the caller was not alerted do nothing.
-/// Gives how many are unread still.
-///
-/// # Errors
-/// [`Error::TokenForbidden`]; [`Error::Invalid`] where the body names none, or both some and all.
+/// Marks some or all of the caller's alerts as read, and returns how many remain unread. Ignores events for which the
+/// caller has no alert. The body must have either `events` or `until`.
 #[tracing::instrument(skip_all)]
 pub async fn read_alerts(system: &System, caller: &Caller, body: &AlertsReadBody) -> Result<Unread, Error> {
     own(caller)?;
@@ -57,11 +50,8 @@ pub async fn read_alerts(system: &System, caller: &Caller, body: &AlertsReadBody
     Ok(Unread { unread })
 }
 
-/// Marks the caller's alerts of a session's events as read: its page was opened. Writes nothing where there
-/// are none.
-///
-/// # Errors
-/// [`Error::TokenForbidden`].
+/// Marks the caller's alerts for a break-glass session as read, when they open its page. Writes nothing if none are
+/// unread.
 #[tracing::instrument(skip_all)]
 pub async fn open_session(
     system: &System,

@@ -1,4 +1,4 @@
-//! Notifies the approvers of requests that wait for very many, soon after each request was written.
+//! Sends deferred notifications. A request with very many approvers notifies them in batches, soon after it's stored.
 
 use crate::blocking::blocking;
 use crate::store::notifications::{About, Late, due, of_request, write_some};
@@ -6,14 +6,13 @@ use crate::store::{facts, requests};
 use crate::{Error, System};
 use governance::StateName;
 
-/// How many requests are looked at in one round.
 const REQUESTS: u64 = 50;
 
-/// How many members are notified in one transaction: others wait for it.
+/// The number of members notified in one transaction. Other writers wait for that transaction.
 const MEMBERS: usize = 500;
 
-/// One round. Gives for how many requests somebody was notified. What goes wrong with one is logged and leaves the others
-/// alone.
+/// Runs one round, and returns the number of requests whose notifications were sent. A failure with one request is
+/// logged and doesn't affect the others.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let waiting = due(&system.store.read().await?, REQUESTS).await?;
@@ -23,7 +22,7 @@ pub async fn run(system: &System) -> Result<usize, Error> {
             Ok(()) => done += 1,
             Err(error) => {
                 let error = &error as &dyn std::error::Error;
-                tracing::error!(request = %about.request, error, "the approvers of a request were not notified yet");
+                tracing::error!(request = %about.request, error, "failed to notify the approvers of a request");
             }
         }
     }
@@ -36,7 +35,7 @@ async fn notify(system: &System, about: About) -> Result<(), Error> {
         let roster = facts::load_for_change(&tx, about.organization).await?.roster;
         let request = requests::load(&tx, about.organization, about.request, system.now()).await?.request;
         let Some(late) = of_request(&tx, about.request).await? else { return Ok(()) };
-        // It can wait again by now.
+        // The request can have returned to pending since it ended.
         let late = Late { ended: late.ended && request.state.name() != StateName::Pending, ..late };
         let on = blocking(move || request.waits_for(&roster)).await?;
         let all = write_some(&tx, about, &late, on, MEMBERS).await?;

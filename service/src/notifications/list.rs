@@ -1,4 +1,4 @@
-//! Looking at one's notifications.
+//! Lists and counts the caller's notifications.
 
 use super::own;
 use crate::page::Seek;
@@ -8,10 +8,7 @@ use crate::{Caller, Error, System};
 use governance::wire::Page;
 use governance::wire::notifications::{AlertView, NotificationView};
 
-/// The caller's notifications, the newest first; all, or the unread ones.
-///
-/// # Errors
-/// [`Error::TokenForbidden`]; [`Error::Invalid`] for a cursor that is none.
+/// Returns the caller's notifications, newest first.
 #[tracing::instrument(skip_all)]
 pub async fn list(
     system: &System,
@@ -28,10 +25,7 @@ pub async fn list(
     Ok(Page { items: store::views(&tx, system, caller, rows).await?, next })
 }
 
-/// How many of the caller's notifications are unread.
-///
-/// # Errors
-/// [`Error::TokenForbidden`].
+/// Returns the number of the caller's unread notifications.
 #[tracing::instrument(skip_all)]
 pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     own(caller)?;
@@ -40,33 +34,29 @@ pub async fn unread(system: &System, caller: &Caller) -> Result<u64, Error> {
     Ok(store::unread(&tx, caller, None).await?.notifications)
 }
 
-/// What stands in the bar of every page.
+/// The contents of the notification bell in every page's header.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Bell {
-    /// How many notifications are unread, up to [`UNREAD_MOST`].
+    /// The number of unread notifications, capped at [`MAX_UNREAD_COUNT`].
     pub unread: u64,
-    /// How many alerts are unread, up to [`UNREAD_MOST`].
+    /// The number of unread alerts, capped at [`MAX_UNREAD_COUNT`].
     pub alerts: u64,
     /// The newest unread alerts.
     pub alerting: Vec<AlertView>,
-    /// The newest ones, read or not.
+    /// The newest notifications, read or unread.
     pub latest: Vec<NotificationView>,
 }
 
-/// The highest unread count that pages read, since there can be thousands. `app/src/kit/badge.rs` and `public/live.js` show it
-/// as "99+".
+/// The cap on unread counts for pages, which avoids counting thousands of rows. `app/src/kit/badge.rs` and
+/// `public/live.js` show it as "99+".
 pub const UNREAD_MOST: u64 = 100;
 
-/// How many the bell shows.
 const LATEST: u64 = 6;
 
-/// How many alerts the bell shows.
 const ALERTING: u64 = 3;
 
-/// The caller's bell. Asked for on every page: two looks into an index, and what the newest tell of.
-///
-/// # Errors
-/// [`Error::TokenForbidden`].
+/// Loads the caller's notification bell. Every page calls this, so it only does two index lookups and loads the newest
+/// items.
 #[tracing::instrument(skip_all)]
 pub async fn bell(system: &System, caller: &Caller) -> Result<Bell, Error> {
     own(caller)?;

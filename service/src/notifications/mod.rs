@@ -1,6 +1,6 @@
-//! Notifications: what members are told of requests, in the application. Who must hear of what is
-//! decided in [`governance::audience::audience`], and written where the request is written
-//! ([`crate::store::requests`]). They belong to people: API tokens have none.
+//! In-app notifications about requests. [`governance::audience::audience`] decides who is notified, and the
+//! notifications are stored together with the request ([`crate::store::requests`]). Only people have notifications, not
+//! API tokens.
 
 mod alerts;
 pub mod late;
@@ -16,7 +16,6 @@ pub use read::{mark_read, open_request};
 
 use crate::{Caller, Error};
 
-/// Refuses tokens.
 fn own(caller: &Caller) -> Result<(), Error> {
     caller.in_person(t!(errors.have_notifications))
 }

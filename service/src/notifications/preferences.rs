@@ -1,4 +1,4 @@
-//! Which notifications a member wants, by which channel, and when.
+//! A member's notification preferences: kinds, channels and quiet hours.
 
 use super::own;
 use super::read::writing;
@@ -8,10 +8,7 @@ use governance::event::NotificationKind;
 use governance::wire::notifications::{NotificationPreferences, QuietHoursBody};
 use std::collections::BTreeSet;
 
-/// What the caller wants: all kinds, in the application and by email, until they choose.
-///
-/// # Errors
-/// [`Error::TokenForbidden`].
+/// Returns the caller's preferences. By default, all kinds are on, both in the app and by email.
 #[tracing::instrument(skip_all)]
 pub async fn preferences(system: &System, caller: &Caller) -> Result<NotificationPreferences, Error> {
     own(caller)?;
@@ -28,12 +25,9 @@ pub async fn preferences(system: &System, caller: &Caller) -> Result<Notificatio
     Ok(chosen.effective())
 }
 
-/// Chooses what the caller wants. What is not wanted is not written from now on; what was written stays. Mail that
-/// waits goes by what is chosen when it is due. A kind that is not wanted at all is not wanted by email either, also once
-/// it is wanted again.
-///
-/// # Errors
-/// [`Error::TokenForbidden`]; [`Error::Invalid`] with the fields of `quietHours`.
+/// Stores the caller's preferences. Muted kinds create no new notifications, but existing ones stay. Queued mails
+/// follow the preferences in effect when they're due. Muting a kind also turns off its emails, which stay off after
+/// unmuting.
 #[tracing::instrument(skip_all)]
 pub async fn set_preferences(
     system: &System,

@@ -1,4 +1,4 @@
-//! Having read one's notifications.
+//! Marks the caller's notifications as read.
 
 use super::own;
 use crate::store::{Tx, notifications as store};
@@ -6,14 +6,10 @@ use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::notifications::{ReadBody, Unread};
 
-/// The most that are named at once.
 const MOST: usize = 500;
 
-/// Marks some or all of the caller's notifications as read. Ids that are not the caller's do nothing.
-/// Gives how many are unread still.
-///
-/// # Errors
-/// [`Error::TokenForbidden`]; [`Error::Invalid`] where the body names none, or both some and all.
+/// Marks some or all of the caller's notifications as read, and returns how many remain unread. Ignores IDs that aren't
+/// the caller's. The body must have either `ids` or `all`.
 #[tracing::instrument(skip_all)]
 pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Result<Unread, Error> {
     own(caller)?;
@@ -35,11 +31,8 @@ pub async fn mark_read(system: &System, caller: &Caller, body: &ReadBody) -> Res
     Ok(Unread { unread })
 }
 
-/// Marks the caller's notifications of a request as read: its page was opened. Writes nothing where
-/// there are none, also for a request that is not there.
-///
-/// # Errors
-/// [`Error::TokenForbidden`].
+/// Marks the caller's notifications for a request as read, when they open its page. Writes nothing if none are unread
+/// or the request doesn't exist.
 #[tracing::instrument(skip_all)]
 pub async fn open_request(system: &System, caller: &Caller, request: RequestId) -> Result<(), Error> {
     own(caller)?;
@@ -52,8 +45,8 @@ pub async fn open_request(system: &System, caller: &Caller, request: RequestId) 
     Ok(())
 }
 
-/// A transaction that changes the caller's notifications. It takes its turn with what writes requests,
-/// so that two that touch the same rows do not wait for each other.
+/// Begins a transaction that changes the caller's notifications. It's serialized with transactions that write requests,
+/// so that two that touch the same rows can't deadlock.
 pub(super) async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.write_as(caller).await?;
     Ok(tx)

@@ -1,8 +1,8 @@
-//! What time and changed memberships do to notifications: a part of [`crate::requests::upkeep`].
+//! Updates notifications as time passes and memberships change, as part of [`crate::requests::upkeep`].
 //!
-//! Who comes to be able to finish a pending request (joins SRE) is told within some rounds, and who
-//! cannot any more is left alone from then on. Each round does a bounded piece of the work: after a
-//! change of membership, the pending requests are gone through from the newest to the oldest.
+//! A member who becomes able to help approve a pending request, for example by joining a team, is notified within a few
+//! rounds. A member who no longer can gets no further notifications. Each round does a bounded amount of work: after a
+//! membership change, a sweep visits the pending requests from newest to oldest.
 
 use crate::blocking::blocking;
 use crate::store::notifications::{self as store, About, By, Kept, Sweep};
@@ -15,17 +15,16 @@ use governance::ids::{MemberId, OrganizationId, RequestId};
 use governance::request::{Request, StateName};
 use std::collections::BTreeSet;
 
-/// How many requests of an organization are looked at in one round.
+/// The maximum number of requests checked per organization in one round.
 const BATCH: u64 = 50;
 
-/// How many old notifications are removed in one round.
 const FORGOTTEN: u64 = 500;
 
-/// How long notifications of ended requests are kept.
+/// The retention period for notifications of finished requests.
 const KEPT: TimeDelta = TimeDelta::days(90);
 
-/// One round. Gives for how many requests somebody was told something, or left alone. What goes
-/// wrong with one request is logged and leaves the others alone.
+/// Runs one round, and returns the number of requests whose notifications changed. A failure with one request is logged
+/// and doesn't affect the others.
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let organizations = store::organizations(&system.store.read().await?).await?;
@@ -35,7 +34,7 @@ pub async fn run(system: &System) -> Result<usize, Error> {
         for result in [warn(system, organization).await, sweep(system, id).await] {
             changed += result.unwrap_or_else(|error| {
                 let error = &error as &dyn std::error::Error;
-                tracing::error!(organization = %id, error, "the upkeep of notifications failed");
+                tracing::error!(organization = %id, error, "failed to update the notifications of an organization");
                 0
             });
         }
@@ -44,7 +43,7 @@ pub async fn run(system: &System) -> Result<usize, Error> {
     Ok(changed)
 }
 
-/// Tells of pending requests that they expire soon, once each.
+/// Sends a one-time warning for each pending request that expires soon.
 async fn warn(system: &System, organization: Kept) -> Result<usize, Error> {
     let now = system.now();
     let tx = system.store.read().await?;
@@ -75,7 +74,7 @@ async fn warn_of(system: &System, organization: OrganizationId, id: RequestId) -
     Ok(true)
 }
 
-/// Brings the next pending requests of an organization up to date with its changes of membership.
+/// Updates the notifications of the next batch of pending requests to match the organization's membership changes.
 async fn sweep(system: &System, organization: OrganizationId) -> Result<usize, Error> {
     let tx = system.store.read().await?;
     let at = store::sweep(&tx, organization).await?;
@@ -99,10 +98,10 @@ async fn sweep(system: &System, organization: OrganizationId) -> Result<usize, E
     } else {
         Sweep { done: at.done, target: Some(target), before }
     };
-    // Most are up to date, and finding that out must not keep writers waiting.
+    // Most requests are up to date. Check them outside the write transaction, so that writers don't wait.
     let differs = move |request: &Request| {
         let on: BTreeSet<MemberId> = request.waits_for(&roster).difference(&muted).copied().collect();
-        // What was written before they chose otherwise stays.
+        // Notifications created before a member muted this kind stay.
         let open = open.get(&request.id).into_iter().flatten().filter(|member| !muted.contains(member));
         open.copied().collect::<BTreeSet<_>>() != on
     };
@@ -117,7 +116,7 @@ async fn sweep(system: &System, organization: OrganizationId) -> Result<usize, E
         }
     }
     if !all {
-        // Looked at once more in the next round.
+        // Don't advance the sweep, so that the next round retries this batch.
         return Ok(changed);
     }
     let tx = system.store.write().await?;
@@ -142,7 +141,7 @@ async fn settle(system: &System, organization: OrganizationId, id: RequestId) ->
     Ok(true)
 }
 
-/// Removes some of the notifications that are kept no longer.
+/// Deletes one batch of notifications that are past their retention.
 async fn forget(system: &System) -> Result<(), Error> {
     let before = system.now() - KEPT;
     if !store::any_old(&system.store.read().await?, before).await? {
@@ -154,12 +153,12 @@ async fn forget(system: &System) -> Result<(), Error> {
     tx.commit().await
 }
 
-/// What came of one request; `None` where that failed, which is logged.
+/// Logs a failure to update one request's notifications, and turns the result into an `Option`.
 fn told(id: RequestId, result: Result<bool, Error>) -> Option<bool> {
     result
         .inspect_err(|error| {
             let error = error as &dyn std::error::Error;
-            tracing::error!(request = %id, error, "the upkeep of notifications failed");
+            tracing::error!(request = %id, error, "failed to update the notifications of a request");
         })
         .ok()
 }

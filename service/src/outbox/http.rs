@@ -14,7 +14,7 @@ pub trait HttpMessage {
 pub struct HttpPost<'a> {
     /// The value of the `webhook-id` header.
     pub id: Uuid,
-    /// Decides the media type, whether the body is signed, and what a response means.
+    /// Determines the media type, whether the body is signed, and how a response is interpreted.
     pub format: Format,
     pub url: &'a str,
     pub body: &'a str,
@@ -26,10 +26,11 @@ pub struct HttpPost<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpAttempt {
     pub outcome: Outcome,
-    /// `None` if no response came.
+    /// The HTTP status code, or `None` if there was no response.
     pub status: Option<u16>,
-    /// The start of the attempt.
+    /// The time at which the attempt started.
     pub at: Timestamp,
+    /// The duration of the attempt.
     pub took: Duration,
     /// The beginning of the response body.
     pub response: Vec<u8>,

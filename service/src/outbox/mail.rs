@@ -15,7 +15,7 @@ use uuid::Uuid;
 /// The time limit for sending one mail.
 pub const MAIL_SEND_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Long enough for several mails, because one member's mails are sent one after another.
+/// The lease is long enough for several mails, because one member's mails are sent one after another.
 pub(super) const LEASE_DURATION: TimeDelta = TimeDelta::minutes(10);
 
 /// A mail that stays due this long is given up, for example because no mail server is configured any more.
@@ -25,7 +25,7 @@ const MAX_MEMBERS_PER_POLL: u64 = 25;
 
 const MAX_MAILS_PER_DIGEST: u64 = 200;
 
-/// Urgent mails are an outbox of their own, so that no other mail delays an alert.
+/// The two mail outboxes. Urgent mails have their own, so that no other mail delays an alert.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mails {
     /// Security alerts and tests.
@@ -36,11 +36,11 @@ pub enum Mails {
 /// A leased email.
 #[derive(Clone, Debug)]
 pub struct OutgoingMail {
-    /// The rows that it covers, each with the number of this attempt. A digest has several.
+    /// The IDs of the outbox rows in this email, each with the number of this attempt. A digest has several.
     pub(super) rows: Vec<(Uuid, u32)>,
-    /// Whether it comes from [`AccountMails`](super::AccountMails).
+    /// Whether the email comes from [`AccountMails`](super::AccountMails).
     pub is_account_mail: bool,
-    /// Empty if the name is unknown.
+    /// The recipient's name, or empty if it's unknown.
     pub to_name: String,
     pub to_address: String,
     /// The local part of the `Message-ID`.
@@ -51,7 +51,7 @@ pub struct OutgoingMail {
 }
 
 impl OutgoingMail {
-    /// Whether sending could outlast the lease.
+    /// Returns whether sending could outlast the lease.
     pub fn is_late(&self, now: Timestamp) -> bool {
         now + MAIL_SEND_TIMEOUT > self.leased_until
     }
@@ -118,7 +118,7 @@ impl Outbox for Mails {
         tx.commit().await
     }
 
-    /// Covers urgent and ordinary mails alike, and also gives up those that no one sent.
+    /// Purges both urgent and ordinary mails, and gives up on mails that have been due for longer than `UNSENT_TTL`.
     async fn purge(self, system: &System) -> Result<u64, Error> {
         let tx = system.store.write().await?;
         mails::give_up(&tx, system.now() - UNSENT_TTL).await?;
@@ -156,7 +156,7 @@ async fn lease_group(
         is_urgent: first.occasion.is_urgent(),
         to_name: name.to_owned(),
         to_address: address.to_owned(),
-        // The same in every attempt, so that mail programs can drop duplicates.
+        // The ID is the same in every attempt, so that mail clients can drop duplicates.
         id: first.id,
         letter,
         leased_until,

@@ -24,10 +24,10 @@ use governance::Timestamp;
 use std::fmt::Debug;
 use std::time::Duration;
 
-/// How long work waits after it couldn't be leased, so that it doesn't hold up other work.
+/// The delay for work that couldn't be leased, so that it doesn't hold up other work.
 pub(crate) const POSTPONE_DELAY: TimeDelta = TimeDelta::minutes(1);
 
-/// How long finished rows stay, for people to look at.
+/// The time for which finished rows are kept for inspection.
 const RETENTION: TimeDelta = TimeDelta::days(30);
 
 const PURGE_BATCH_SIZE: u64 = 1_000;
@@ -38,9 +38,9 @@ pub trait Outbox: Copy + Send + Sync + 'static {
     const NAME: &'static str;
     const LIMITS: Limits;
 
-    /// The party that gets the messages, and that can be slow.
+    /// The destination of messages. Limits apply per receiver, because a receiver can be slow.
     type Receiver: Clone + Ord + Send + Sync;
-    /// Identifies work that was found due and isn't leased yet.
+    /// Identifies work that is due and isn't leased yet.
     type Due: Copy + Debug + Send + Sync;
     /// Leased work, ready to be sent.
     type Message: Send + Sync + 'static;
@@ -51,7 +51,8 @@ pub trait Outbox: Copy + Send + Sync + 'static {
     fn due(self, system: &System, busy: &[Self::Receiver])
     -> impl Future<Output = Result<DueList<Self>, Error>> + Send;
 
-    /// Leases the work in its own transaction, and composes its messages. Returns none if another process was first.
+    /// Leases the work in its own transaction, and composes its messages. Returns none if another process leased it
+    /// first.
     fn lease(self, system: &System, due: Self::Due) -> impl Future<Output = Result<Vec<Self::Message>, Error>> + Send;
 
     /// Delays the work until `until` if it's still due, without counting an attempt.
@@ -76,7 +77,7 @@ pub trait Outbox: Copy + Send + Sync + 'static {
         async { Ok(0) }
     }
 
-    /// Whether sending could outlast the lease. Such a message is left for the next lease.
+    /// Returns whether sending could outlast the lease. Such a message is left for the next lease.
     fn is_late(_message: &Self::Message, _now: Timestamp) -> bool {
         false
     }
@@ -100,7 +101,7 @@ pub trait Outbox: Copy + Send + Sync + 'static {
         }
     }
 
-    /// Leases all that [`due`](Self::due) finds, regardless of [`Limits`].
+    /// Leases all work that [`due`](Self::due) finds, regardless of [`Limits`].
     fn lease_due(
         self,
         system: &System,
@@ -119,14 +120,16 @@ pub trait Outbox: Copy + Send + Sync + 'static {
 /// Due work, each item with its receiver.
 pub type DueList<O> = Vec<(<O as Outbox>::Receiver, <O as Outbox>::Due)>;
 
-/// How often one process polls an outbox, and how many of its messages it has in flight.
+/// One process's polling interval and concurrency limits for an outbox.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     pub poll_interval: Duration,
     pub max_per_receiver: usize,
-    /// From this many calls on, only a receiver without a call gets one. So receivers that hang leave room for others.
+    /// Once this many calls are in flight, only idle receivers get a new call, so that hanging receivers can't starve
+    /// others.
     pub max_shared: usize,
-    /// The limit for calls that began in the last few seconds. It spares a server that carries all calls, such as a mail server.
+    /// The limit for calls that began in the last few seconds. Protects a server that handles all calls, such as a mail
+    /// server.
     pub max_active: usize,
     pub max_in_flight: usize,
 }

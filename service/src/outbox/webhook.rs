@@ -17,7 +17,7 @@ use messages::outgoing::{DEAD_MOST, Format, Next, WebhookSecret, cloud_event, di
 use messages::webhooks::AttemptView;
 use std::time::Duration;
 
-/// Longer than an attempt can take.
+/// The lease lasts longer than an attempt can take.
 const LEASE_DURATION: TimeDelta = TimeDelta::seconds(60);
 
 #[derive(Clone, Copy, Debug)]
@@ -99,7 +99,8 @@ impl Outbox for Webhooks {
         deliveries::postpone(tx, due.id, now, until).await
     }
 
-    /// Also pauses a webhook that asks for it, and disables one that is gone or has failed for long.
+    /// Stores the attempt's result. Also pauses a webhook whose receiver asks for it, and disables one that is gone or
+    /// keeps failing.
     async fn settle(self, system: &System, delivery: &OutgoingDelivery, attempt: &HttpAttempt) -> Result<(), Error> {
         let now = system.now();
         let next = attempt.outcome.next(delivery.counted_attempts, now, rand::random());
@@ -122,7 +123,7 @@ impl Outbox for Webhooks {
         if in_order || pause.is_some() {
             let earlier = webhooks::hold(&tx, delivery.webhook).await?;
             if !in_order {
-                // Of concurrent deliveries, the longest requested pause wins.
+                // If concurrent deliveries request pauses, the longest one wins.
                 pause = pause.max(earlier);
             }
         }
@@ -217,7 +218,7 @@ async fn compose_chat_message(
         Some(request) => {
             let request = requests::read(tx, delivery.organization, request.id, system.now()).await?;
             let mut brief = brief(tx, system, delivery.organization, request, &facts).await?;
-            // Only channels that subscribe to rejections get the reason for one.
+            // Only channels that subscribe to rejections get the rejection's reason.
             if !webhook.events.wants(EventKind::RequestRejected) {
                 brief.rejection.clear();
             }

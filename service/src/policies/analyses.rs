@@ -1,4 +1,4 @@
-//! Analysis off the threads that serve requests: few at a time, and what was found is remembered.
+//! Runs policy analyses on blocking threads with limited concurrency, and caches their findings.
 
 use crate::blocking::blocking;
 use crate::store::cache::{OrgCache, lock};
@@ -10,23 +10,22 @@ use governance::{Facts, Timestamp};
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// How many analyses run at once. Each keeps a core busy for up to a second.
+/// Concurrency is limited because each analysis keeps a core busy for up to a second.
 const AT_ONCE: usize = 2;
 
-/// The findings of how many organizations are remembered.
 const REMEMBERED: usize = 32;
 
-/// The analyses of this process.
+/// The concurrency limit and findings cache for policy analyses in this process.
 #[derive(Debug)]
 pub(crate) struct Analyses {
     permits: Arc<Semaphore>,
     cached: OrgCache<Option<CachedFindings>>,
 }
 
-/// What was found, and on what.
+/// An organization's findings, with the facts and the day for which they are valid.
 #[derive(Debug)]
 struct CachedFindings {
-    /// A change of the clocks comes into sight as days go by.
+    /// Findings are valid for one day, because new daylight saving changes enter the analyzed period as time passes.
     day: NaiveDate,
     facts: Facts,
     found: Vec<PolicyFinding>,
@@ -39,18 +38,18 @@ impl Default for Analyses {
 }
 
 impl Analyses {
-    /// Runs an analysis when its turn comes.
+    /// Waits for a permit, then runs the analysis on a blocking thread.
     pub(crate) async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
         let permit = self.permits.clone().acquire_owned().await.or_internal()?;
         let work = move || {
-            // Kept by the work itself, which goes on when nobody waits for it any more.
+            // The closure owns the permit, because it keeps running if the caller stops waiting.
             let _permit = permit;
             work()
         };
         blocking(work).await
     }
 
-    /// What was found on the same facts on the same day.
+    /// Returns the cached findings, if they were computed from the same facts on the same day.
     pub(super) fn recall(
         &self,
         organization: OrganizationId,
@@ -63,7 +62,7 @@ impl Analyses {
         current.map(|cached| cached.found.clone())
     }
 
-    /// Remembers what was found, instead of what was found in the same organization before.
+    /// Caches an organization's findings, replacing its previous entry.
     pub(super) fn remember(
         &self,
         organization: OrganizationId,

@@ -1,4 +1,4 @@
-//! What is wrong with the policies of an organization, taken together.
+//! Finds problems in an organization's policies, analyzed as a whole.
 
 use crate::store::facts;
 use crate::{Caller, Error, System};
@@ -8,8 +8,7 @@ use governance::policy::PolicyBody;
 use governance::wire::directory::TokenScope;
 use governance::{Facts, Permission, Policy};
 
-/// What analysis finds wrong with the live policies, in the order of their names. Every member may
-/// see it.
+/// Returns the findings for the live policies, sorted by policy name. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFinding>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -20,11 +19,8 @@ pub async fn findings(system: &System, caller: &Caller) -> Result<Vec<PolicyFind
     found(system, caller.organization, facts).await
 }
 
-/// What analysis would find wrong with a policy that is new, but for it being bound nowhere yet. Nothing is written.
-/// Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::Invalid`] with every field that could not be saved.
+/// Returns the findings that a new policy would have, except that it's unbound. Writes nothing. Needs
+/// `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn findings_of_new(system: &System, caller: &Caller, body: &PolicyBody) -> Result<Vec<PolicyFinding>, Error> {
     let tx = system.store.read().await?;
@@ -39,7 +35,7 @@ pub async fn findings_of_new(system: &System, caller: &Caller, body: &PolicyBody
     Ok(found)
 }
 
-/// What analysis finds on the facts of an organization, remembered for the next look at the same.
+/// Analyzes an organization's facts, or returns the cached findings for the same facts.
 pub(super) async fn found(
     system: &System,
     organization: OrganizationId,
@@ -51,7 +47,7 @@ pub(super) async fn found(
         return Ok(found);
     }
     let work = move || {
-        // Whoever had the turn before may have looked for the same.
+        // Check the cache again, because another analysis can have filled it while this one waited for a permit.
         let recalled = analyses.recall(organization, &facts, now);
         recalled.unwrap_or_else(|| {
             let found = analysis::findings(&facts, now);

@@ -1,4 +1,4 @@
-//! Archiving a policy.
+//! Archives a policy.
 
 use super::change::change;
 use crate::store::policies;
@@ -8,11 +8,10 @@ use governance::ids::TemplateId;
 use governance::policy::Change;
 use governance::wire::policies::Gated;
 
-/// Archives a policy: its bindings end with it, and it can't be bound again. Requests that it gates
-/// already keep it. Needs `policies.manage`; where it is bound, it may have to be approved first.
+/// Archives a policy, which ends its bindings and prevents new ones. Existing requests keep the policy. Needs
+/// `policies.manage`. Archiving a bound policy can require approval.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Conflict`] where it is archived already; violations.
+/// Fails with [`Error::Conflict`] if the policy is already archived.
 #[tracing::instrument(skip_all)]
 pub async fn archive(system: &System, caller: &Caller, id: TemplateId, reason: &str) -> Result<Gated, Error> {
     let read = system.store.read().await?;

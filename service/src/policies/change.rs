@@ -1,8 +1,8 @@
-//! Changing policies, bindings and own actions: every change goes through here.
+//! The single path for all changes to policies, bindings and custom actions.
 //!
-//! What touches a gate is asked for as `environment.policy_update` with the changes as its payload,
-//! gated by the policies of all the environments that it touches, and made when it is approved
-//! (docs/rules.md, section 12). What is bound nowhere takes effect at once, and so does a change of actions alone.
+//! A change that affects a bound policy opens an `environment.policy_update` request with the changes as its payload.
+//! The policies of all affected environments apply to that request, and the changes are made once it's approved
+//! (docs/rules.md, section 12). Changes to unbound policies, or only to actions, take effect immediately.
 
 use super::ChangeReason;
 use crate::requests::execute::RequestAndFacts;
@@ -24,13 +24,13 @@ use governance::{Action, Facts, Permission, Timestamp};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// Makes changes, or opens the request that will make them. `prepare` gives them by the facts as
-/// they are in the transaction; none gives `None`. With a key, what was opened (or else `made`) is
-/// remembered under it.
+/// Applies changes, or opens the request that applies them once approved. `prepare` builds the changes from the facts
+/// in the transaction. Returns `None` if nothing changes.
 ///
-/// # Errors
-/// A missing permission, violations, what stands in the way of the changes, and [`Error::Unconfirmed`] where they would
-/// lock somebody out.
+/// `key` is an idempotency key with a fallback ID. The ID of the opened request is stored under the key, or the
+/// fallback if no request was needed.
+///
+/// Fails with [`Error::Unconfirmed`] if the changes would cause a lockout that the caller hasn't confirmed.
 pub(crate) async fn change(
     system: &System,
     caller: &Caller,
@@ -41,7 +41,8 @@ pub(crate) async fn change(
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::PoliciesManage).await?;
     if recall(&tx, caller, key.map(|(key, _)| key)).await?.is_some() {
-        // It committed while this call waited for the lock; `once` lets the verb recall it.
+        // A concurrent call with this key committed while this one waited for the lock. `once` retries, and returns
+        // that call's result.
         return Err(Error::Conflict(t!(errors.key_was_faster).to_owned()));
     }
     let facts = facts::load(&tx, caller.organization).await?;
@@ -55,11 +56,8 @@ pub(crate) async fn change(
     Ok(Some(gated))
 }
 
-/// The same in a transaction that has locked the organization, with the facts as they are in it. The caller was authorized,
-/// and commits.
-///
-/// # Errors
-/// As [`change`].
+/// Like [`change`], but inside a transaction that has locked the organization and loaded `facts`. The calling code must
+/// authorize the caller and commit.
 pub(super) async fn change_in(
     tx: &Tx,
     system: &System,
@@ -86,8 +84,8 @@ pub(super) async fn change_in(
     Ok(Some(Gated::of(&request)))
 }
 
-/// Lets changes pass after which policies can still be changed and break-glass be started, or of which the caller has
-/// confirmed what they hold up.
+/// Checks that policies can still be changed and break-glass can still be started after the changes, or that the caller
+/// has confirmed the lockout.
 fn locks_nobody_out(
     caller: &Caller,
     facts: &Facts,
@@ -100,7 +98,7 @@ fn locks_nobody_out(
     if stuck.is_empty() || confirmed == Some(stuck.digest()) { Ok(()) } else { Err(Error::Unconfirmed(stuck)) }
 }
 
-/// The request that asks for changes.
+/// Builds the `environment.policy_update` request for a change set.
 fn policy_update(
     set: &ChangeSet,
     touches: BTreeSet<Target>,
@@ -122,18 +120,18 @@ fn policy_update(
     })
 }
 
-/// On whose behalf changes are made.
+/// The author and context of policy changes, for their audit events.
 pub(crate) struct ChangeAuthor {
     pub organization: OrganizationId,
     pub actor: Actor,
-    /// The request that asked for them, if it was one.
+    /// The request that proposed the changes, if any.
     pub request: Option<RequestId>,
-    /// The break-glass session that bypassed what stood in their way, if one did.
+    /// The break-glass session that bypassed their approval, if any.
     pub session: Option<BreakGlassSessionId>,
     pub at: Timestamp,
 }
 
-/// Writes changes and their events. The organization is locked, and `applied` was worked out since.
+/// Stores changes and records their events. The organization must be locked, and `applied` computed under that lock.
 pub(crate) async fn write_changes(tx: &Tx, by: &ChangeAuthor, applied: &Applied) -> Result<(), Error> {
     for step in &applied.steps {
         write_change(tx, by, &step.change).await?;
@@ -152,7 +150,7 @@ pub(crate) async fn write_changes(tx: &Tx, by: &ChangeAuthor, applied: &Applied)
 }
 
 async fn write_change(tx: &Tx, by: &ChangeAuthor, change: &Change) -> Result<(), Error> {
-    let saved_by = || by.actor.member_id().ok_or_else(|| Error::internal("a version is saved by a member"));
+    let saved_by = || by.actor.member_id().ok_or_else(|| Error::internal("the author of a policy version is not a member"));
     match change {
         Change::Create { policy, template } => {
             policies::insert(tx, by.organization, *policy, template, saved_by()?, by.at).await

@@ -1,18 +1,17 @@
-//! Why policies are changed, and what whoever changes them has confirmed.
+//! The reason and confirmation that accompany a policy change.
 
 use governance::payload::Digest;
 
-/// The reason for a change of policies. A text alone confirms nothing.
+/// The reason for a policy change, with an optional lockout confirmation. Converting from a string confirms nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChangeReason {
-    /// Policies may require it, and approvers read it.
+    /// The reason that approvers see. Policies can require one.
     pub reason: String,
-    /// The digest of what the change would hold up in vain, as [`crate::Error::Unconfirmed`] told it.
+    /// The digest of the lockout that the caller has confirmed, from [`crate::Error::Unconfirmed`].
     pub confirmed: Option<Digest>,
 }
 
 impl ChangeReason {
-    /// A reason, and what was confirmed.
     pub fn new(reason: impl Into<String>, confirmed: Option<Digest>) -> Self {
         Self { reason: reason.into(), confirmed }
     }

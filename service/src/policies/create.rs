@@ -1,4 +1,4 @@
-//! Creating a policy.
+//! Creates a policy.
 
 use super::ChangeReason;
 use super::change::change;
@@ -11,10 +11,7 @@ use governance::ids::TemplateId;
 use governance::policy::{Change, PolicyBody};
 use governance::wire::policies::PolicyView;
 
-/// Creates a policy in version 1, bound nowhere. Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::Invalid`] with every field that cannot be accepted.
+/// Creates version 1 of a policy, without bindings. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,
@@ -41,7 +38,7 @@ pub async fn create(
     .await
 }
 
-/// A policy as it is now.
+/// Loads the current view of a policy.
 pub(super) async fn view_of(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
     let read = system.store.read().await?;
     let facts = facts::load(&read, caller.organization).await?;

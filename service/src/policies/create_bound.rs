@@ -1,4 +1,4 @@
-//! Creating a policy together with what makes it work: the place where it applies, and the teams that it needs.
+//! Creates a policy together with its binding and the teams that it needs.
 
 use super::ChangeReason;
 use super::change::change_in;
@@ -12,22 +12,21 @@ use governance::ids::TemplateId;
 use governance::policy::{Change, Mode, PolicyBody};
 use governance::wire::policies::{Gated, PlaceBody, PolicyView};
 
-/// A new policy, and where it applies.
+/// The input for creating a policy with its binding and teams.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewPolicy {
     pub body: PolicyBody,
-    /// Names of teams. Those that don't exist are created, with the caller as their first member.
+    /// Team names. Missing teams are created, with the caller as their first member.
     pub new_teams: Vec<String>,
-    /// Where it's bound; `None` binds it nowhere yet.
+    /// The resource to bind the policy to. `None` leaves it unbound.
     pub place: Option<PlaceBody>,
     pub mode: Mode,
 }
 
-/// Creates a policy, binds it, and creates the teams that it needs: all of it, or nothing. The policy is there at once,
-/// while its binding may have to be approved first. Needs `policies.manage`, and for new teams `members.manage`.
+/// Atomically creates a policy, its binding and its missing teams. The policy exists immediately, but the binding can
+/// require approval. Needs `policies.manage`, and `members.manage` for new teams.
 ///
-/// # Errors
-/// As [`super::create`] and [`bindings::bind`]; [`Error::Conflict`] where the key created one before.
+/// Fails with [`Error::Conflict`] if the idempotency key has already created a policy.
 #[tracing::instrument(skip_all)]
 pub async fn create_bound(
     system: &System,

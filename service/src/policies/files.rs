@@ -1,4 +1,4 @@
-//! Policies as files: what there is, what a file would change, and making it so.
+//! Policy files: export, plan and apply.
 
 use super::ChangeReason;
 use super::change::change;
@@ -16,34 +16,33 @@ use governance::wire::policies::Gated;
 use governance::{Digest, Facts, FieldErrors, Permission, Refusal};
 use uuid::Uuid;
 
-/// How to apply a file.
+/// Options for applying a policy file.
 #[derive(Clone, Debug, Default)]
 pub struct ApplyOptions {
-    /// Archive the policies that the file does not name, and the actions, if it names any; otherwise nothing is changed
-    /// where there are such.
+    /// Whether to archive the policies that the file omits, and the omitted actions if it lists any. If false, applying
+    /// a file that omits some fails without changes.
     pub prune: bool,
-    /// The state that a plan was made on; another one is refused.
+    /// The digest of the state on which the plan was made. Applying fails if the state has changed since.
     pub base: Option<Digest>,
-    /// Why, for those who approve it.
+    /// The reason that approvers see.
     pub reason: String,
-    /// The digest of what it would hold up in vain, if the caller has confirmed that.
+    /// The digest of the lockout that the caller has confirmed, if any.
     pub confirmed: Option<Digest>,
 }
 
-/// All live policies, bindings and own actions as a file. Every member may see them.
+/// Exports all live policies, bindings and custom actions as a file. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn export(system: &System, caller: &Caller) -> Result<PolicyFile, Error> {
-    // Who may change them is shown them.
+    // A token that can change policies can also read them.
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::PoliciesManage))?;
     let tx = system.store.read().await?;
     tx.permissions(caller).await?;
     Ok(PolicyFile::of(&facts::load(&tx, caller.organization).await?))
 }
 
-/// What applying a file would change. Nothing is written. Needs `policies.manage`.
+/// Returns the changes that applying a file would make. Writes nothing. Needs `policies.manage`.
 ///
-/// # Errors
-/// [`Error::Invalid`] with every field that cannot be accepted, as `policies[2].quorum.requiredTeamIds`.
+/// [`Error::Invalid`] names fields by path, such as `policies[2].quorum.requiredTeamIds`.
 #[tracing::instrument(skip_all)]
 pub async fn plan(system: &System, caller: &Caller, file: &PolicyFile) -> Result<Plan, Error> {
     let tx = system.store.read().await?;
@@ -74,13 +73,11 @@ async fn schema_faults(system: &System, file: &PolicyFile) -> Result<FieldErrors
     Ok(faults)
 }
 
-/// Makes policies, bindings and own actions equal to a file, all of them at once or nothing. Where that touches
-/// environments, it is one request that passes the gates of all of them. Needs `policies.manage`.
+/// Atomically makes policies, bindings and custom actions match a file. If that affects environments, a single request
+/// is opened, to which the policies of all of them apply. Needs `policies.manage`.
 ///
-/// # Errors
-/// [`Error::Invalid`] with every field that cannot be accepted; [`Error::Conflict`] where policies
-/// would be archived without `prune`, or the state is not the expected one; [`Error::Unconfirmed`] where it would lock
-/// somebody out; violations.
+/// Fails with [`Error::Conflict`] if something would be archived without `prune`, or if `base` is outdated. Fails with
+/// [`Error::Unconfirmed`] on an unconfirmed lockout.
 #[tracing::instrument(skip_all)]
 pub async fn apply(
     system: &System,
@@ -95,7 +92,7 @@ pub async fn apply(
         if let Some(earlier) = recall(&read, caller, key).await? {
             return match requests::read(&read, caller.organization, RequestId(earlier), system.now()).await {
                 Ok(request) => Ok(Gated::of(&request)),
-                // It took effect at once, without a request.
+                // The earlier call took effect immediately, without a request.
                 Err(Error::Refused(Refusal::RequestNotFound)) => Ok(Gated::Done { request: None }),
                 Err(other) => Err(other),
             };

@@ -1,4 +1,4 @@
-//! Policies: templates and their versions.
+//! Operations on policies and their versions.
 
 mod analyses;
 mod analysis;

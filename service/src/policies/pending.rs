@@ -1,4 +1,4 @@
-//! Changes of policies and bindings that wait for approval, so that everyone sees what is under way.
+//! Lists policy and binding changes that are waiting for approval.
 
 use crate::store::cache::open_requests::look;
 use crate::store::{facts, policies};
@@ -10,20 +10,19 @@ use governance::request::StateName;
 use governance::wire::directory::TokenScope;
 use std::collections::BTreeMap;
 
-/// What a request would change of one policy once it's approved.
+/// A change to one policy that a pending request makes once it's approved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PendingChange {
     pub policy: TemplateId,
     pub request: RequestId,
     /// The request's number.
     pub number: u64,
-    /// What would change, such as "Bind to api / production".
+    /// A description of the change, such as "Bind to api / production".
     pub says: String,
 }
 
-/// The changes of policies that wait for approval, the oldest request first. Every member may see them.
-///
-/// Only pending requests are looked at, so what was decided costs nothing.
+/// Returns the policy changes that are waiting for approval, oldest request first. Every member can see them. Reads
+/// only pending requests, so the cost doesn't grow with history.
 #[tracing::instrument(skip_all)]
 pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChange>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -50,7 +49,8 @@ pub async fn pending(system: &System, caller: &Caller) -> Result<Vec<PendingChan
     Ok(pending)
 }
 
-/// The policy that a change is about, and what it would do; nothing where either is gone.
+/// Returns the policy that a change affects, and a description of the change. Returns `None` for changes to actions,
+/// and if the binding no longer exists.
 fn in_words(change: &Change, facts: &Facts) -> Option<(TemplateId, String)> {
     let directory = &facts.directory;
     let bound = |id| facts.policies.bindings.iter().find(|binding| binding.id == id);

@@ -1,4 +1,5 @@
-//! The way out for the installation's administrator, on the command line: past every gate, and told in the audit log.
+//! Lets the installation's administrator recover from a policy lockout on the command line. Bypasses all approvals, and
+//! records that in the audit log.
 
 use super::change::{ChangeAuthor, write_changes};
 use crate::store::{Tx, facts, organizations};
@@ -11,10 +12,9 @@ use governance::names;
 use governance::policy::{Change, ChangeSet, PolicySet};
 use governance::wire::accounts::OrganizationRef;
 
-/// The policies that hold up their own removal or break-glass, although nobody could approve that.
+/// Returns the policies that require an approval that no one can give, for their own removal or for break-glass.
 ///
-/// # Errors
-/// [`Error::Conflict`] where no single organization is meant.
+/// Fails with [`Error::Conflict`] unless `organization` identifies exactly one organization.
 #[tracing::instrument(skip_all)]
 pub async fn locking(system: &System, organization: Option<&str>) -> Result<Vec<PolicyImpact>, Error> {
     let tx = system.store.read().await?;
@@ -23,10 +23,10 @@ pub async fn locking(system: &System, organization: Option<&str>) -> Result<Vec<
     Ok(lockout(&without, &facts.policies, Reader::Person, system.now()).policies)
 }
 
-/// Removes every binding of a policy, and tells from what it was unbound. The policy itself stays.
+/// Removes every binding of a policy, and returns the names of the resources that it was bound to. The policy itself
+/// stays.
 ///
-/// # Errors
-/// [`Error::Conflict`] where no single organization or policy is meant.
+/// Fails with [`Error::Conflict`] unless the arguments identify exactly one organization and one policy.
 #[tracing::instrument(skip_all)]
 pub async fn release(system: &System, organization: Option<&str>, policy: &str) -> Result<Vec<String>, Error> {
     let tx = system.store.write().await?;
@@ -51,7 +51,7 @@ pub async fn release(system: &System, organization: Option<&str>, policy: &str) 
     Ok(places)
 }
 
-/// The organization of this slug or name; the only one where none is named.
+/// Finds an organization by slug or name. Without a name, returns the only organization.
 async fn meant(tx: &Tx, text: Option<&str>) -> Result<OrganizationId, Error> {
     let mut all: Vec<OrganizationRef> = Vec::new();
     for id in organizations::all(tx).await? {

@@ -1,4 +1,4 @@
-//! Going back to an earlier version of a policy.
+//! Restores an earlier version of a policy.
 
 use super::ChangeReason;
 use super::change::change;
@@ -9,12 +9,11 @@ use governance::Permission;
 use governance::ids::TemplateId;
 use governance::policy::{Change, PolicyBody};
 
-/// Saves a new version with the content of an earlier one; what is in between stays in the history.
-/// Needs `policies.manage`; where the policy is bound, the version may have to be approved first.
+/// Saves a new version with the content of an earlier one. The versions in between stay in the history. Needs
+/// `policies.manage`. If the policy is bound, the new version can require approval.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] where it names somebody or something that is not there any
-/// more; as [`super::save`].
+/// Fails with [`Error::Invalid`] if the earlier version refers to something that no longer exists, and otherwise like
+/// [`super::save`].
 #[tracing::instrument(skip_all)]
 pub async fn restore(
     system: &System,
@@ -34,7 +33,7 @@ pub async fn restore(
     drop(read);
     let base = stored.current.version;
     let outcome = change(system, caller, why, None, |facts| {
-        // What was right when it was saved may name what has been deleted since.
+        // Validate again, because the version can refer to something that has been deleted since.
         PolicyBody::of(&template, &facts.roster).check_for_save(&facts.roster, facts.directory.actions())?;
         Ok(Change::Save { policy: id, base, template }.into())
     })

@@ -1,4 +1,4 @@
-//! Saving a new version.
+//! Saves a new version of a policy.
 
 use super::ChangeReason;
 use super::change::change;
@@ -10,34 +10,27 @@ use governance::ids::TemplateId;
 use governance::policy::{Change, ChangeSet, Mode};
 use governance::wire::policies::{Gated, PlaceBody, PolicyView, VersionBody};
 
-/// What came of saving.
+/// The result of saving a policy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Saved {
-    /// The policy as it is now.
+    /// The policy's current state.
     pub policy: PolicyView,
-    /// Whether it took effect or waits for approval; `None` where nothing was changed.
+    /// Whether the change took effect or is waiting for approval. `None` if nothing changed.
     pub outcome: Option<Gated>,
 }
 
-/// Saves a new version, which gates every request that is opened once it is in force. Requests that
-/// are open keep the version that they were opened with. Needs `policies.manage`; where the policy
-/// is bound, the version may have to be approved first.
+/// Saves a new version, which applies to requests opened after it takes effect. Open requests keep the version that
+/// they were opened with. A version identical to the current one isn't saved. Needs `policies.manage`. If the policy is
+/// bound, the new version can require approval.
 ///
-/// A version that says the same as the current one is not saved.
-///
-/// # Errors
-/// [`Error::Invalid`] with every field that cannot be accepted; [`Error::Conflict`] where the
-/// policy is archived or somebody else saved a version meanwhile; [`Error::Unconfirmed`] where it would lock somebody
-/// out; violations.
+/// Fails with [`Error::Conflict`] if the policy is archived or someone else has saved a version meanwhile, and with
+/// [`Error::Unconfirmed`] on an unconfirmed lockout.
 #[tracing::instrument(skip_all)]
 pub async fn save(system: &System, caller: &Caller, id: TemplateId, body: &VersionBody) -> Result<Saved, Error> {
     save_and_bind(system, caller, id, body, None).await
 }
 
-/// The same, and binds the policy to one more place. Both take effect together, and wait for approval together.
-///
-/// # Errors
-/// As [`save`] and [`bindings::bind`].
+/// Like [`save`], but also binds the policy to one more resource. Both changes are approved and take effect together.
 #[tracing::instrument(skip_all)]
 pub async fn save_and_bind(
     system: &System,
@@ -57,7 +50,7 @@ pub async fn save_and_bind(
     let outcome = change(system, caller, ChangeReason::new(&body.reason, body.confirm), None, |facts| {
         let template = body.policy.check_for_save(&facts.roster, facts.directory.actions())?;
         let known = facts.policies.policy(id);
-        // A version that says the same isn't saved.
+        // An identical version isn't saved, so the version number stays the same.
         let version = if known.is_some_and(|known| known.template == template) { base } else { base.saturating_add(1) };
         let mut changes = vec![Change::Save { policy: id, base, template }];
         if let Some(place) = also_at {
@@ -70,7 +63,7 @@ pub async fn save_and_bind(
     saved(system, caller, id, outcome).await
 }
 
-/// The policy as it is after a change of it.
+/// Reloads a policy after a change, and builds the result.
 pub(super) async fn saved(
     system: &System,
     caller: &Caller,

@@ -1,4 +1,4 @@
-//! Looking at policies.
+//! Reads and lists policies.
 
 use super::view::view;
 use crate::page::Seek;
@@ -10,7 +10,7 @@ use governance::wire::directory::TokenScope;
 use governance::wire::policies::PolicyView;
 use governance::wire::{Page, Ref};
 
-/// Policies by name: the live ones, or the archived ones. Every member may see them.
+/// Returns either the live or the archived policies, sorted by name. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek) -> Result<Page<PolicyView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -28,7 +28,7 @@ pub async fn list(system: &System, caller: &Caller, archived: bool, seek: &Seek)
     Ok(Page { items, next })
 }
 
-/// The names of the live policies, in their order.
+/// Returns the IDs and names of the live policies, in display order.
 #[tracing::instrument(skip_all)]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -38,10 +38,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
     Ok(set.for_display().into_iter().map(|policy| Ref::new(policy.id.0, &policy.template.name)).collect())
 }
 
-/// One policy, live or archived.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns a live or archived policy.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<PolicyView, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -51,10 +48,8 @@ pub async fn show(system: &System, caller: &Caller, id: TemplateId) -> Result<Po
     view(&policies::find(&tx, caller.organization, id).await?, &facts)
 }
 
-/// The names of the policies for all production environments that leave out one with this name.
-///
-/// # Errors
-/// [`Error::Unauthenticated`].
+/// Returns the names of the policies that are meant for all production environments but wouldn't cover one with this
+/// name.
 #[tracing::instrument(skip_all)]
 pub async fn not_covering(system: &System, caller: &Caller, environment: &str) -> Result<Vec<String>, Error> {
     let tx = system.store.read().await?;

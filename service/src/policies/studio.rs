@@ -1,4 +1,4 @@
-//! The policy editor's preview: the facts that it is drawn from, the preview itself, and the check before it.
+//! Operations for the policy editor: loading its data, previewing a draft and validating it.
 
 use crate::blocking::blocking_if_many;
 use crate::store::facts;
@@ -8,11 +8,8 @@ use governance::policy::PolicyBody;
 use governance::preview::Draft;
 use governance::wire::studio::{StudioFacts, draft};
 
-/// What the preview of a policy is drawn from: everyone with teams and roles, and the zone. Needs
+/// Returns the data that the editor needs for its preview: members with their teams and roles, and the time zone. Needs
 /// `policies.manage`.
-///
-/// # Errors
-/// Without the permission.
 #[tracing::instrument(skip_all)]
 pub async fn studio(system: &System, caller: &Caller) -> Result<StudioFacts, Error> {
     let tx = system.store.read().await?;
@@ -21,10 +18,7 @@ pub async fn studio(system: &System, caller: &Caller) -> Result<StudioFacts, Err
     Ok(StudioFacts::of(&facts, system.now()).read_by(caller.member))
 }
 
-/// The preview of a policy that is created with these teams. Nothing is written. Needs `policies.manage`.
-///
-/// # Errors
-/// Without the permission.
+/// Previews a draft policy as if `new_teams` had been created. Writes nothing. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn preview(
     system: &System,
@@ -40,10 +34,7 @@ pub async fn preview(
     blocking_if_many(&roster, move || draft(&facts, reader, &body, &new_teams, now)).await
 }
 
-/// Whether a policy could be saved as it is. Nothing is written. Needs `policies.manage`.
-///
-/// # Errors
-/// [`Error::Invalid`] with every field that could not be saved.
+/// Validates a policy without saving it. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn check(system: &System, caller: &Caller, body: &PolicyBody) -> Result<(), Error> {
     let tx = system.store.read().await?;

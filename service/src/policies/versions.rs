@@ -1,4 +1,4 @@
-//! The versions of a policy, and what changes from one to another.
+//! Lists and compares the versions of a policy.
 
 use super::analysis::found;
 use super::view::version_view;
@@ -16,10 +16,7 @@ use governance::wire::directory::TokenScope;
 use governance::wire::policies::VersionView;
 use governance::{Facts, Permission};
 
-/// Versions of a policy, the newest first. Every member may see them.
-///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] for a cursor that is none.
+/// Returns a policy's versions, newest first. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn versions(
     system: &System,
@@ -30,7 +27,7 @@ pub async fn versions(
     let before = seek.place::<u32>()?;
     let (tx, _) = reading(system, caller, id).await?;
     let facts = facts::load(&tx, caller.organization).await?;
-    // The one beyond the page is what the last one on it is held against.
+    // The extra version beyond the page is also the base for the last item's changes.
     let all = policies::versions(&tx, id, before, seek.limit() + 1).await?;
     let views = all.iter().enumerate().map(|(index, version)| version_view(version, all.get(index + 1), &facts));
     let mut items = views.collect();
@@ -38,10 +35,6 @@ pub async fn versions(
     Ok(Page { items, next })
 }
 
-/// One version of a policy.
-///
-/// # Errors
-/// [`Error::NotFound`].
 #[tracing::instrument(skip_all)]
 pub async fn version(system: &System, caller: &Caller, id: TemplateId, number: u32) -> Result<VersionView, Error> {
     let (tx, _) = reading(system, caller, id).await?;
@@ -51,12 +44,8 @@ pub async fn version(system: &System, caller: &Caller, id: TemplateId, number: u
     Ok(version_view(&wanted, before.first(), &facts))
 }
 
-/// What changes from one version of a policy to another, and whether that makes it weaker or
-/// stronger where it is bound now. Without `to` the current version is looked at, without `from` the
-/// one before. Every member may see it.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Compares two versions of a policy, including whether the policy gets weaker or stronger for its current bindings.
+/// `to` defaults to the current version, and `from` to the version before `to`. Every member can see the result.
 #[tracing::instrument(skip_all)]
 pub async fn compare(
     system: &System,
@@ -74,11 +63,7 @@ pub async fn compare(
     compared(system, id, (from, old.template), (Some(to), new.template), facts).await
 }
 
-/// What an edit would change of the current version of a policy. Nothing is written. Needs
-/// `policies.manage`.
-///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] with every field that could not be saved.
+/// Compares a draft with the current version of a policy. Writes nothing. Needs `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn compare_draft(
     system: &System,
@@ -106,7 +91,7 @@ pub async fn compare_draft(
     Ok(ComparisonView { findings: found, ..compared })
 }
 
-/// A look at a policy, archived or not.
+/// Begins a read transaction and loads a live or archived policy.
 async fn reading(system: &System, caller: &Caller, id: TemplateId) -> Result<(Tx, Stored), Error> {
     caller.scope(TokenScope::RequestsRead)?;
     let tx = system.store.read().await?;
@@ -124,7 +109,7 @@ async fn compared(
 ) -> Result<ComparisonView, Error> {
     let now = system.now();
     let work = move || {
-        // A version of another scope is in force nowhere; then both are compared as if bound everywhere.
+        // A version with a different scope matches no binding. Both versions are then compared as if bound everywhere.
         let fits = |place: &Place| place.scope() == old.scope && place.scope() == new.scope;
         let bound = facts.policies.bindings_of(id).map(|binding| binding.place);
         let places: Vec<Place> = bound.filter(fits).collect();

@@ -1,4 +1,4 @@
-//! A policy as the doors show it.
+//! Converts policies, versions and bindings to the views that the API and the pages show.
 
 use crate::Error;
 use crate::store::policies::{Stored, Version};
@@ -33,7 +33,7 @@ pub(super) fn view(stored: &Stored, facts: &Facts) -> Result<PolicyView, Error> 
     })
 }
 
-/// A version as the doors show it; `before` is the version before it.
+/// Builds the view of a version, with its changes from the `previous` one.
 pub(super) fn version_view(version: &Version, before: Option<&Version>, facts: &Facts) -> VersionView {
     let (template, roster) = (&version.template, &facts.roster);
     VersionView {
@@ -48,7 +48,6 @@ pub(super) fn version_view(version: &Version, before: Option<&Version>, facts: &
     }
 }
 
-/// A binding as the doors show it.
 pub(crate) fn binding_view(binding: &Binding, policy: &str, facts: &Facts) -> BindingView {
     let name = binding.place.name(&facts.directory);
     let resource = match binding.place {
@@ -67,7 +66,7 @@ pub(crate) fn binding_view(binding: &Binding, policy: &str, facts: &Facts) -> Bi
     }
 }
 
-/// Who may approve, in words.
+/// Describes who can approve under a policy.
 pub(super) fn approvers(policy: &Policy, facts: &Facts) -> String {
     let count = eligible(policy, None, &facts.roster).count();
     match &policy.template {

@@ -1,5 +1,5 @@
-//! What every act on a request shares: load facts and request, decide, record, execute what
-//! Countersign executes itself, commit, tell.
+//! The steps shared by all operations on an existing request: load it with the facts, decide, record the outcome, run
+//! it if it's approved and Countersign is its executor, and commit.
 
 use super::execute;
 use super::view::ViewContext;
@@ -11,7 +11,7 @@ use governance::ids::{OrganizationId, RequestId};
 use governance::request::{Outcome, Request};
 use governance::wire::requests::RequestView;
 
-/// Loads a request for change with the facts, lets `decide` decide, and commits the outcome.
+/// Locks and loads a request with the facts, calls `decide`, and commits the outcome.
 pub(super) async fn act(
     system: &System,
     caller: &Caller,
@@ -21,8 +21,8 @@ pub(super) async fn act(
     act_once(system, caller, id, None, decide).await
 }
 
-/// The same for an act that may be repeated: with a key that was used before, nothing happens, and
-/// it gives the request as it is now.
+/// Like [`apply_transition`], but idempotent. If the key was used before, changes nothing and returns the request's
+/// current state.
 pub(super) async fn add(
     system: &System,
     caller: &Caller,
@@ -56,8 +56,8 @@ async fn act_once(
     context.finish(done.request, done.facts).await
 }
 
-/// Lets Countersign itself decide about a request: deadlines and changed memberships. `None` where
-/// there is nothing to do.
+/// Applies a transition without a caller, for deadlines and membership changes. Returns false if `decide` finds nothing
+/// to do.
 pub(super) async fn act_alone(
     system: &System,
     organization: OrganizationId,

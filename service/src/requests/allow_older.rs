@@ -1,4 +1,4 @@
-//! Allowing an older request to run after a newer one.
+//! Allows an older request to run after a newer one.
 
 use super::act::act;
 use crate::{Caller, Error, System};
@@ -6,11 +6,11 @@ use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
 
-/// Allows an approved request to run although a newer one for the same has run since its approval: one's own request,
-/// or any with `requests.manage`. What Countersign runs itself runs at once.
+/// Allows an approved request to run even though a newer request for the same action and target has run since its
+/// approval. Needs `requests.manage`, unless it's the caller's own request. If Countersign is the executor, the request
+/// runs immediately.
 ///
-/// # Errors
-/// [`Error::Conflict`] where no newer request stands in its way; a missing permission.
+/// Fails with [`Error::Conflict`] if no newer request blocks it.
 #[tracing::instrument(skip_all)]
 pub async fn allow_older(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;

@@ -1,4 +1,4 @@
-//! Reading the files and the command line that a request's approval covers.
+//! Reads a request's bound inputs: the files and the command line that its approval covers.
 
 use crate::store::{bound_inputs as store, requests};
 use crate::{Caller, Error, System};
@@ -6,10 +6,7 @@ use governance::ids::RequestId;
 use governance::payload::BoundInputs;
 use governance::wire::directory::TokenScope;
 
-/// Returns a request's bound inputs, which are empty for most. Every member can see them.
-///
-/// # Errors
-/// Request not found.
+/// Returns a request's bound inputs, which are empty for most requests. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn bound_inputs(system: &System, caller: &Caller, id: RequestId) -> Result<BoundInputs, Error> {
     caller.scope(TokenScope::RequestsRead)?;

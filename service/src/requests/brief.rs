@@ -1,4 +1,4 @@
-//! A request as mail and chat tell of it.
+//! Builds the summary of a request for emails and chat messages.
 
 use crate::blocking::blocking;
 use crate::store::{Tx, message_settings, payloads, requests, tokens};
@@ -8,11 +8,11 @@ use governance::ids::OrganizationId;
 use governance::request::Request;
 use messages::brief::{Brief, PayloadBrief};
 
-/// How many bytes the payload of a request takes at most of which they say what changes: they are written for each reader,
-/// while others wait.
+/// The largest payload whose changes are summarized. The limit is low because a summary is built for each recipient
+/// while other writers wait.
 const COMPARED: i64 = 128 * 1024;
 
-/// What mail and chat say of a request that was read in this transaction, as it is now.
+/// Builds the current summary of a request that was loaded in this transaction.
 pub(crate) async fn brief(
     tx: &Tx,
     system: &System,

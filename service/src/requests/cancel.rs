@@ -1,4 +1,4 @@
-//! Cancelling.
+//! Cancels a request.
 
 use super::act::act;
 use crate::{Caller, Error, System};
@@ -6,10 +6,8 @@ use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestView, check_text};
 
-/// Cancels a pending or approved request: one's own, or any with `requests.manage`.
-///
-/// # Errors
-/// Request not found, a missing permission, [`governance::Refusal::Closed`].
+/// Cancels a pending or approved request. Needs `requests.manage`, unless it's the caller's own request. Fails with
+/// [`governance::Refusal::Closed`] in any other state.
 #[tracing::instrument(skip_all)]
 pub async fn cancel(system: &System, caller: &Caller, id: RequestId, comment: &str) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;

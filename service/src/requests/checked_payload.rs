@@ -1,5 +1,5 @@
-//! The payload of a new request, held against the schema of its action before anything is written: that can take long, and on
-//! SQLite all who write would wait for it.
+//! Validates a new request's payload against its action's schema before the write transaction begins. Validation can be
+//! slow, and on SQLite it would block all writers.
 
 use crate::store::facts;
 use crate::store::idempotency::recall;
@@ -9,38 +9,37 @@ use governance::payload::Payload;
 use governance::wire::requests::{OpenBody, PayloadBody};
 use governance::{Directory, FieldErrors, Permission};
 
-/// A payload, and the schema that it was held against.
+/// The result of validating a payload, and the schema that was used.
 pub(super) struct CheckedPayload {
     pub schema: Option<String>,
+    /// The valid payload, if there is one, or the validation errors.
     pub found: Result<Option<Payload>, FieldErrors>,
 }
 
 impl CheckedPayload {
-    /// With the schema that the action has now.
-    ///
-    /// # Errors
-    /// A missing permission; [`Error::Conflict`] for a key that was used for something else.
+    /// Validates the payload against the action's current schema. Fails with [`Error::Conflict`] if the idempotency key
+    /// was used for a different call.
     pub async fn read(
         system: &System,
         caller: &Caller,
         body: &OpenBody,
         key: Option<&Idempotency>,
     ) -> Result<Self, Error> {
-        // Built-in actions have none.
+        // Built-in actions have no schema.
         if Actions::default().find(&body.action).is_ok() {
             return Self::of(system, body, None).await;
         }
         let tx = system.store.read().await?;
         tx.authorize(caller, Permission::RequestsOpen).await?;
         let directory = facts::directory(&tx, caller.organization).await?;
-        // What the key opened before is given again, whatever the schema is now.
+        // A repeated call returns the request that its key opened, even if the schema has changed since.
         let opened = recall(&tx, caller, key).await?.is_some();
         drop(tx);
         let schema = schema_for(body, &directory).filter(|_| !opened);
         Self::of(system, body, schema.map(str::to_owned)).await
     }
 
-    /// With this schema.
+    /// Validates the payload against `schema`.
     pub async fn of(system: &System, body: &OpenBody, schema: Option<String>) -> Result<Self, Error> {
         let payload = match body.payload.clone().map(PayloadBody::check).transpose() {
             Ok(payload) => payload,
@@ -52,7 +51,7 @@ impl CheckedPayload {
     }
 }
 
-/// The schema for payloads of the action that a body names, if it has one.
+/// Returns the payload schema of the action that the body names, if it has one.
 pub(super) fn schema_for<'a>(body: &OpenBody, directory: &'a Directory) -> Option<&'a str> {
     let actions = directory.actions();
     actions.own(actions.find(&body.action).ok()?)?.payload_schema.as_deref()

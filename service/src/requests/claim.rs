@@ -1,4 +1,4 @@
-//! Claiming an approved request, once.
+//! Claims an approved request. A request can be claimed only once.
 
 use super::execute;
 use super::payload_digest::Presented;
@@ -10,14 +10,13 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::{ClaimBody, ClaimView};
 use governance::{Executor, Refusal};
 
-/// Claims a request for execution: one's own, or any with `requests.manage`. What Countersign
-/// executes itself is carried out by the claim. With `allow_older`, that a newer request for the same has run since the
-/// approval is no obstacle. A repeat with the same key has the claim of before, so that an
-/// answer which was lost can be asked for again.
+/// Claims a request in order to run it. Needs `requests.manage`, unless it's the caller's own request. If Countersign
+/// is the executor, the claim also runs the request. With `allow_older`, the claim succeeds even if a newer request for
+/// the same action and target has run since the approval. A repeat with the same idempotency key returns the same
+/// claim, so a lost response can be recovered.
 ///
-/// # Errors
-/// Not approved, already claimed, [`Refusal::ExecutorInCharge`], or [`Refusal::Violations`] with all that stands in the way; a
-/// refusal for violations is recorded.
+/// Fails with [`Refusal::ExecutorInCharge`] if an executor runs the request, or with [`Refusal::Violations`] listing
+/// everything that blocks the claim. A refusal for violations is recorded.
 #[tracing::instrument(skip_all)]
 pub async fn claim(
     system: &System,

@@ -1,14 +1,11 @@
-//! Commenting without deciding.
+//! Adds a comment to a request without reviewing it.
 
 use super::act::add;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::RequestId;
 use governance::wire::requests::{RequestView, check_text};
 
-/// Adds a comment to a request's timeline. Every member may.
-///
-/// # Errors
-/// [`Error::Invalid`] for an empty comment; request not found. Tokens do not comment.
+/// Adds a non-empty comment to a request's timeline. Every member can comment, but not through a token.
 #[tracing::instrument(skip_all)]
 pub async fn comment(
     system: &System,

@@ -1,4 +1,4 @@
-//! How many requests wait, for the tabs and for the navigation of every page.
+//! Counts open requests, for the inbox tabs and every page's navigation.
 
 use crate::store::cache::open_requests::{All, look};
 use crate::store::{Tx, facts};
@@ -7,19 +7,18 @@ use governance::request::{STALE_AFTER, StateName};
 use governance::{Roster, Timestamp};
 use uuid::Uuid;
 
-/// How many requests wait.
+/// The numbers of open requests that a caller sees.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Pending ones that need the caller's approval.
+    /// Pending requests that need the caller's approval.
     pub waiting_for_me: u64,
     pub pending: u64,
-    /// Of these, the ones that wait for more than a day.
+    /// Pending requests that have waited for more than a day.
     pub stale: u64,
-    /// The caller's own that are not at their end.
+    /// The caller's own unfinished requests.
     pub mine: u64,
 }
 
-/// How many requests wait.
 #[tracing::instrument(skip_all)]
 pub async fn counts(system: &System, caller: &Caller) -> Result<Counts, Error> {
     let tx = system.store.read().await?;
@@ -41,13 +40,13 @@ pub async fn counts(system: &System, caller: &Caller) -> Result<Counts, Error> {
     .await
 }
 
-/// The ids of the requests that need a member's approval now.
+/// Returns the IDs of the requests that currently need the caller's approval.
 pub(crate) async fn waiting_for(tx: &Tx, caller: &Caller, now: Timestamp) -> Result<Vec<Uuid>, Error> {
     let roster = facts::roster(tx, caller.organization).await?;
     look(tx, caller.organization, |all| all.needing(caller.member, &roster, now)).await
 }
 
-/// Tokens never review.
+/// Counts the requests that need the caller's approval. Returns 0 for tokens, which can't review.
 fn waiting(all: &All, caller: &Caller, roster: &Roster, now: Timestamp) -> u64 {
     if caller.token.is_some() {
         return 0;

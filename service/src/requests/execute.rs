@@ -1,9 +1,9 @@
-//! What Countersign executes itself, at once when approved (docs/rules.md, section 8): freeze and unfreeze,
-//! project deletion, changes of policies and bindings, the start of a break-glass session.
+//! Runs the actions that Countersign executes itself, as soon as they're approved (docs/rules.md, section 8): freezing,
+//! unfreezing, deleting a project, changing policies and bindings, and starting a break-glass session.
 //!
-//! It claims its own request like anyone else, so everything is checked again, and reports the
-//! result. Where something stands in the way, the request stays approved (or goes back to pending)
-//! with an event that says why, and its requester can claim it later.
+//! Countersign claims the request like any other caller, so all checks run again, and then reports the result. If the
+//! claim is refused, the request stays approved or returns to pending. An event records why, and the requester can
+//! claim it later.
 
 use super::gated::frozen_environment;
 use crate::break_glass;
@@ -18,7 +18,7 @@ use governance::request::{Request, StateName};
 use governance::resources::{Environment, Target};
 use governance::{Action, Executor, Facts, Payload};
 
-/// A request after Countersign ran it, if it does, with the facts as they are then.
+/// A request and the facts, as they are after Countersign has run the request or left it unchanged.
 pub(crate) struct RequestAndFacts {
     pub request: Request,
     pub attached: Attached,
@@ -31,7 +31,7 @@ impl RequestAndFacts {
     }
 }
 
-/// Executes an approved request if Countersign is its executor; otherwise leaves it as it is.
+/// Runs the request if it's approved and Countersign is its executor.
 pub(super) async fn if_approved(
     tx: &Tx,
     system: &System,
@@ -45,8 +45,8 @@ pub(super) async fn if_approved(
     run(tx, system, loaded, facts, Actor::System, system.new_id()).await.map(|(done, _)| done)
 }
 
-/// Claims a request on behalf of `by` and executes it. The second value is the refusal, which is
-/// recorded, so the transaction is to be committed in either case.
+/// Claims a request on behalf of `actor` and runs it. The second value holds the refusal if the claim is refused.
+/// Refusals are recorded, so commit the transaction in either case.
 pub(super) async fn run(
     tx: &Tx,
     system: &System,
@@ -63,7 +63,7 @@ pub(super) async fn run(
     if let Err(refusal) = decision.answer {
         return Ok((RequestAndFacts::of(claimed, facts), Err(refusal.into())));
     }
-    // What it brings about can change people's rights, policies and resources.
+    // The action can change permissions, policies and resources, which makes the snapshots stale.
     tx.release_snapshots();
     let execution = Execution { tx, system, organization, request: &claimed.request, facts: &facts };
     let result = execution.run().await?;
@@ -72,7 +72,7 @@ pub(super) async fn run(
     Ok((RequestAndFacts::of(ended, facts::load(tx, organization).await?), Ok(())))
 }
 
-/// What an effect works on.
+/// The context in which Countersign runs a claimed request's action.
 struct Execution<'a> {
     tx: &'a Tx,
     system: &'a System,
@@ -81,11 +81,10 @@ struct Execution<'a> {
     facts: &'a Facts,
 }
 
-/// What came of an effect, in words: done, or why it cannot be done any more.
+/// The result of an action: a success message, or the reason why it's no longer possible.
 type Effect = Result<String, String>;
 
 impl Execution<'_> {
-    /// Carries the action out.
     async fn run(&self) -> Result<Effect, Error> {
         let (tx, request) = (self.tx, self.request);
         let environment = request.target.environment.and_then(|id| self.facts.directory.environment(id));
@@ -97,7 +96,8 @@ impl Execution<'_> {
                 Ok(Err(t!(requests.result_unfrozen).to_owned()))
             }
             (Action::EnvironmentFreeze, Some(environment)) => {
-                // Never before what was opened already, whatever the clock shows: a bypass tells of freezes since.
+                // Even if the clock went back, the freeze must not predate earlier requests, because a bypass reports
+                // later freezes.
                 let at = self.facts.sessions.instant(self.system.now());
                 effects::freeze(tx, environment.id, request.requester, &request.reason, at).await?;
                 let happening = Happening::EnvironmentFrozen { reason: request.reason.clone() };
@@ -138,8 +138,8 @@ impl Execution<'_> {
         Ok(Ok(t!(requests.result_project_deleted).to_owned()))
     }
 
-    /// Makes the changes that were approved, if they are still possible and touch no environment
-    /// but those whose policies approved them.
+    /// Applies the approved policy changes, if they're still possible and affect only the environments whose policies
+    /// approved them.
     async fn change_policies(&self) -> Result<Effect, Error> {
         let Some(Payload::Json { json, .. }) = requests::payload(self.tx, self.request.id).await? else {
             return Ok(Err(t!(requests.result_no_change).to_owned()));
@@ -168,7 +168,7 @@ impl Execution<'_> {
         Ok(Ok(t!(requests.result_policies_changed).to_owned()))
     }
 
-    /// Tells of the effect, as done by the requester through the request.
+    /// Records an event for the action, attributed to the requester and linked to the request.
     async fn record_event(&self, subject: String, happening: Happening) -> Result<(), Error> {
         let actor = self.request.opener();
         let target = Some(Target { cluster: self.request.cluster, ..self.request.target });

@@ -1,4 +1,4 @@
-//! What a list of requests is narrowed by, as addresses and interfaces write it.
+//! Filters for lists of requests, as given in URLs and API calls.
 
 use crate::Caller;
 use crate::store::search::{Criteria, Order, States, Text};
@@ -10,14 +10,14 @@ use governance::resources::{Directory, Environment};
 use governance::{Facts, Place, Roster, Timestamp, names};
 use std::str::FromStr;
 
-/// Which part of a life is asked for.
+/// A filter on the state of requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
-    /// Not decided yet.
+    /// Requests that aren't decided yet.
     Pending,
-    /// Everything else.
+    /// Requests in any state but pending.
     Decided,
-    /// One state.
+    /// Requests in exactly this state.
     Only(StateName),
 }
 
@@ -42,42 +42,43 @@ impl Status {
     }
 }
 
-/// What to look for; absent parts do not restrict. What names something that does not exist finds
-/// nothing. A place is found by every request that is aimed at it or touches it, as a change of policies
-/// touches several environments.
+/// A filter for lists of requests. Unset fields match every request, and an unknown name matches none. A resource
+/// matches the requests that target or affect it: a policy change, for example, can affect several environments.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
     pub status: Option<Status>,
     pub kind: Option<ActionType>,
-    /// Only what the caller can approve now, or cannot.
+    /// Whether the caller can currently approve the request.
     pub can_approve: Option<bool>,
-    /// Only what needs the caller's approval now, or only the rest: what others can approve.
+    /// Whether the request currently needs the caller's approval. `false` selects requests that others can approve.
     pub needs_me: Option<bool>,
     /// A member by id, email address or name, a service account by id or name, or `me`.
     pub requester: Option<String>,
-    /// By slug or id.
+    /// A project's slug or ID.
     pub project: Option<String>,
-    /// By slug or id.
+    /// A cluster's slug or ID.
     pub cluster: Option<String>,
-    /// By name (in the project if one is given, otherwise in every one), another name or id.
+    /// An environment's name, alias or ID. Names are looked up in `project` if it's set, and otherwise in all projects.
     pub environment: Option<String>,
-    /// By id or name.
+    /// A policy's ID or name.
     pub policy: Option<String>,
+    /// Only stale requests, which have been pending for more than a day.
     pub stale: bool,
-    /// Only requests of this age. Use it with [`Status::Pending`].
+    /// Only requests of this age. Use it with [`StatusFilter::Pending`].
     pub age: Option<Age>,
-    /// The one with this number.
+    /// A request number.
     pub number: Option<u64>,
-    /// A number, or a part of the reason, the action, the target or the requester's name.
+    /// Search text: a request number, or part of the reason, the action, the target or the requester's name.
     pub text: Option<String>,
     pub order: Order,
-    /// On the first page, pending requests for break-glass come before all others, whatever the order. No other page has them.
+    /// Whether to list pending break-glass requests at the top of the first page, regardless of `order`. Later pages
+    /// omit them.
     pub emergencies_first: bool,
 }
 
 impl Filter {
-    /// Its criteria, but for what the caller can approve and what needs them; `None` where it names something that does not
-    /// exist.
+    /// Converts the filter to search criteria, except for `can_approve` and `needs_me`. Returns `None` if the filter
+    /// names something that doesn't exist.
     pub(super) fn criteria(&self, caller: &Caller, facts: &Facts, now: Timestamp) -> Option<Criteria> {
         let Facts { roster, directory, .. } = facts;
         let mut criteria = Criteria {
@@ -98,7 +99,7 @@ impl Filter {
             None => None,
         };
         if let Some(text) = &self.environment {
-            // An environment stands for its project.
+            // An environment implies its project, so the project needs no criterion of its own.
             let named = environments(text, directory)
                 .filter(|environment| project.is_none_or(|project| project == environment.project));
             criteria.places.push(named.map(|environment| environment.id.0).collect());
@@ -128,12 +129,13 @@ fn environments<'a>(text: &'a str, directory: &'a Directory) -> impl Iterator<It
     })
 }
 
-/// How long what is looked for can be, in characters: about what an address can hold.
+/// The maximum length of search text, which is roughly what fits in a URL.
 const TEXT_MOST: usize = 1_000;
 
-/// What a text can stand for; `None` where no stored text holds it.
+/// Builds the criteria for a text search, including the matching actions and requesters. Returns `None` if the text
+/// can't match anything.
 fn searched(text: &str, roster: &Roster, actions: &Actions) -> Option<Text> {
-    // No stored text holds NUL, and PostgreSQL does not even take it as a parameter.
+    // Stored text never contains NUL, and PostgreSQL rejects it as a parameter.
     let part = text.trim();
     if part.contains('\0') || part.chars().count() > TEXT_MOST {
         return None;

@@ -1,4 +1,4 @@
-//! The gate for pollers.
+//! The gate check that pipelines poll before they claim a request.
 
 use super::show::may_follow;
 use crate::store::{executions, facts, requests};
@@ -7,10 +7,7 @@ use governance::ids::RequestId;
 use governance::wire::requests::GateAnswer;
 use governance::{StateName, Violation};
 
-/// What a claim would answer now, without claiming. The facts are read only for a request that is approved.
-///
-/// # Errors
-/// Request not found.
+/// Returns the answer that a claim would get now, without claiming. Loads the facts only if the request is approved.
 #[tracing::instrument(skip_all)]
 pub async fn gate(system: &System, caller: &Caller, id: RequestId) -> Result<GateAnswer, Error> {
     may_follow(caller)?;

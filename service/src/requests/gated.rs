@@ -1,5 +1,5 @@
-//! Acts on resources that pass the gate like any protected action and are carried out by
-//! Countersign itself: at once where nothing gates them, otherwise when they are approved.
+//! Operations on resources that go through the gate like any protected action, and that Countersign runs itself. They
+//! run immediately if no policy applies, and otherwise once they're approved.
 
 use super::execute::RequestAndFacts;
 use super::open::{NewRequest, open_in};
@@ -13,20 +13,13 @@ use governance::wire::requests::check_text;
 use governance::{Action, Binding, Facts, Permission, Place};
 use std::collections::BTreeSet;
 
-/// Freezes an environment.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Conflict`] when it is frozen already, a missing permission,
-/// violations.
+/// Freezes an environment. Fails with [`Error::Conflict`] if it's already frozen.
 #[tracing::instrument(skip_all)]
 pub async fn freeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
     on_environment(system, caller, id, Action::EnvironmentFreeze, reason).await
 }
 
-/// Unfreezes an environment.
-///
-/// # Errors
-/// As [`freeze`], with [`Error::Conflict`] when it is not frozen.
+/// Unfreezes an environment. Fails with [`Error::Conflict`] if it isn't frozen.
 #[tracing::instrument(skip_all)]
 pub async fn unfreeze(system: &System, caller: &Caller, id: EnvironmentId, reason: &str) -> Result<Gated, Error> {
     on_environment(system, caller, id, Action::EnvironmentUnfreeze, reason).await
@@ -54,11 +47,8 @@ async fn on_environment(
     .await
 }
 
-/// Deletes a project with its environments and everything bound to them.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Conflict`] while an environment of it is frozen, a missing
-/// permission, violations.
+/// Deletes a project with its environments and all their bindings. Fails with [`Error::Conflict`] if one of its
+/// environments is frozen.
 #[tracing::instrument(skip_all)]
 pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, reason: &str) -> Result<Gated, Error> {
     gated(system, caller, Action::ProjectDelete, reason, |facts| {
@@ -71,7 +61,7 @@ pub async fn delete_project(system: &System, caller: &Caller, id: ProjectId, rea
     .await
 }
 
-/// Bindings end with their project, so deleting a project that has some needs `policies.manage`, too.
+/// Requires `policies.manage` for deleting a project that has bindings, because the deletion ends them.
 pub(super) async fn authorize_end_of_bindings(
     tx: &Tx,
     caller: &Caller,
@@ -86,13 +76,13 @@ pub(super) async fn authorize_end_of_bindings(
     Ok(())
 }
 
-/// The first frozen environment of a project, if one is.
+/// Returns the name of the project's first frozen environment, if any.
 pub(super) fn frozen_environment(facts: &Facts, project: ProjectId) -> Option<&str> {
     let mut environments = facts.directory.environments().filter(|environment| environment.project == project);
     environments.find(|environment| environment.freeze.is_some()).map(|environment| environment.name.as_str())
 }
 
-/// Whether a place ends with a project: the project itself, or an environment of it.
+/// Returns whether a place is the project itself or one of its environments.
 fn belongs_to(place: &Place, project: ProjectId, facts: &Facts) -> bool {
     match place {
         Place::Project(id) => *id == project,
@@ -101,7 +91,7 @@ fn belongs_to(place: &Place, project: ProjectId, facts: &Facts) -> bool {
     }
 }
 
-/// Opens the request for an act on resources. `aim` finds the target in the facts.
+/// Opens the request for an operation on a resource. `find_target` resolves the target from the facts.
 async fn gated(
     system: &System,
     caller: &Caller,

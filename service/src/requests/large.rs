@@ -1,17 +1,15 @@
-//! Whether reading a request takes much memory.
+//! Detects requests that take a lot of memory to load.
 
 use crate::store::payloads;
 use crate::{Caller, Error, System};
 use governance::ids::RequestId;
 use governance::wire::directory::TokenScope;
 
-/// How many bytes a large payload takes as it is stored, with what stood before it.
+/// The stored size at which a payload counts as large, including the previous content that it's compared with.
 const LARGE: i64 = 256 * 1024;
 
-/// Whether a request has a large payload, or follows one that has. `false` for a request that does not exist.
-///
-/// # Errors
-/// Only internal ones, and where the caller cannot read requests.
+/// Returns whether a request, or the earlier request that it resubmits, has a large payload. Returns `false` for an
+/// unknown request.
 #[tracing::instrument(skip_all)]
 pub async fn has_large_payload(system: &System, caller: &Caller, id: RequestId) -> Result<bool, Error> {
     caller.scope(TokenScope::RequestsRead)?;

@@ -1,4 +1,4 @@
-//! Requests in one line each: the list beside a request that is read.
+//! One-line summaries of requests, for the list beside an open request.
 
 use super::filter::Filter;
 use super::list::find;
@@ -10,27 +10,24 @@ use governance::wire::Page;
 use governance::wire::directory::TokenScope;
 use governance::{Action, Request};
 
-/// What a line says. Where the policies of a request stand takes longer to work out, and isn't part of it.
+/// A one-line summary of a request. Omits the policies' approval progress, which is slower to compute.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
     pub id: RequestId,
     pub number: u64,
     pub action: Action,
-    /// What the action does, to precede the name of the target.
+    /// The action's verb phrase, which precedes the target's name.
     pub verb: String,
-    /// The target in words, as it was when the request was opened.
+    /// The target's name when the request was opened.
     pub target: String,
     /// The requester's name.
     pub requester: String,
     pub reason: String,
-    /// Whether a break-glass session let it through.
+    /// Whether a break-glass session bypassed its approvals.
     pub bypassed: bool,
 }
 
-/// The same requests as [`list`](super::list()), in one line each.
-///
-/// # Errors
-/// [`Error::Invalid`] for a cursor that is none, or of another order.
+/// Returns the same requests as [`list`](super::list()), as one-line summaries.
 #[tracing::instrument(skip_all)]
 pub async fn lines(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<Line>, Error> {
     caller.scope(TokenScope::RequestsRead)?;

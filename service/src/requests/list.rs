@@ -1,4 +1,4 @@
-//! Lists of requests: the inbox.
+//! Lists requests for the inbox.
 
 use super::filter::Filter;
 use crate::blocking::blocking_if_many;
@@ -13,19 +13,14 @@ use governance::wire::requests::{RequestView, Viewer};
 use governance::{Facts, Request, Timestamp};
 use std::collections::BTreeMap;
 
-/// Requests that fit, in the order of the filter. The cursor belongs to that order.
-///
-/// # Errors
-/// [`Error::Invalid`] for a cursor that is none, or of another order.
+/// Returns the requests that match the filter, in the filter's order. A cursor is only valid for the order that
+/// produced it.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller, filter: &Filter, seek: &Seek) -> Result<Page<RequestView>, Error> {
     list_as(system, caller, filter, seek, view_for(caller)).await
 }
 
-/// The same with the number of members who can approve, in place of their names.
-///
-/// # Errors
-/// As [`list`].
+/// Like [`list`], but with the number of eligible approvers instead of their names.
 #[tracing::instrument(skip_all)]
 pub async fn list_with_counts(
     system: &System,
@@ -36,10 +31,10 @@ pub async fn list_with_counts(
     list_as(system, caller, filter, seek, RequestView::with_counts).await
 }
 
-/// One of the ways to show a request, such as [`RequestView::of`].
+/// A function that builds a request's view, such as [`RequestView::of`].
 pub(super) type ViewOf = fn(&Request, Option<String>, &Facts, Viewer, &str, Timestamp) -> RequestView;
 
-/// How the caller sees a request in a list. Pages don't name everyone who can approve.
+/// Returns the view builder for the caller's lists. Web pages don't list every eligible approver.
 pub(super) fn view_for(caller: &Caller) -> ViewOf {
     if caller.on_page { RequestView::in_list } else { RequestView::of }
 }
@@ -56,7 +51,7 @@ async fn list_as(
     tx.permissions(caller).await?;
     let (facts, now) = (facts::load(&tx, caller.organization).await?, system.now());
     let Page { items: found, next } = find(&tx, caller, filter, seek, &facts, now).await?;
-    // No list on a page shows them.
+    // Lists on web pages don't show media types.
     let ids = found.iter().map(|request| request.id);
     let mut kinds = if caller.on_page { BTreeMap::new() } else { requests::media_types(&tx, ids).await? };
     drop(tx);
@@ -69,7 +64,7 @@ async fn list_as(
     Ok(Page { items: blocking_if_many(&roster, view).await?, next })
 }
 
-/// One page of the requests that fit, as they are stored.
+/// Loads one page of the stored requests that match the filter.
 pub(crate) async fn find(
     tx: &Tx,
     caller: &Caller,
@@ -106,6 +101,7 @@ pub(crate) async fn find(
     Ok(Page { items, next })
 }
 
+/// Parses the cursor, and checks that it belongs to `order`.
 fn place(seek: &Seek, order: Order) -> Result<Option<Cursor>, Error> {
     let place = seek.place::<Cursor>()?;
     if place.is_some_and(|place| place.order() != order) {
@@ -114,8 +110,7 @@ fn place(seek: &Seek, order: Order) -> Result<Option<Cursor>, Error> {
     Ok(place)
 }
 
-/// The criteria with what the caller can approve, where that is asked for; `None` where it can be
-/// nothing.
+/// Adds the `can_approve` filter to the criteria, if it's set. Returns `None` if no request can match.
 async fn approvable(
     tx: &Tx,
     caller: &Caller,
@@ -129,7 +124,7 @@ async fn approvable(
         return Ok((!wanted).then_some(criteria));
     }
     if wanted {
-        // Only what is pending can be approved, so the rest need not be walked over.
+        // Only pending requests can be approved, so the search can skip all others.
         if !matches!(criteria.states, States::All | States::Pending) {
             return Ok(None);
         }
@@ -140,7 +135,7 @@ async fn approvable(
     Ok(Some(criteria))
 }
 
-/// The criteria with what needs the caller, where that is asked for; `None` where it can be nothing.
+/// Adds the `needs_me` filter to the criteria, if it's set. Returns `None` if no request can match.
 async fn needing(
     tx: &Tx,
     caller: &Caller,
@@ -150,7 +145,7 @@ async fn needing(
     now: Timestamp,
 ) -> Result<Option<Criteria>, Error> {
     let Some(wanted) = filter.needs_me else { return Ok(Some(criteria)) };
-    // Only what is pending needs anybody, and tokens never review.
+    // Only pending requests need an approver, and tokens never review.
     let possible = caller.token.is_none() && matches!(criteria.states, States::All | States::Pending);
     if !possible {
         return Ok((!wanted).then_some(criteria));
@@ -158,7 +153,7 @@ async fn needing(
     if wanted {
         criteria.states = States::Pending;
         if criteria.can_approve.is_none() {
-            // Whatever needs the caller is among it, and the database can look for that.
+            // A request that needs the caller is one that they can approve, which the database can filter on.
             let approvable = Approvable::by(tx, caller.organization, caller.member, &facts.roster).await?;
             criteria.can_approve = Some((true, approvable));
         }

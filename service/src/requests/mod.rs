@@ -1,4 +1,4 @@
-//! Requests: the verbs of docs/rules.md, sections 6 to 8.
+//! Operations on requests, as specified in docs/rules.md, sections 6 to 8.
 
 mod act;
 mod allow_older;

@@ -1,4 +1,4 @@
-//! Nudging those who can still finish a request.
+//! Nudges the approvers of a stale request.
 
 use super::act::act;
 use crate::blocking::blocking;
@@ -8,11 +8,10 @@ use governance::StateName;
 use governance::ids::RequestId;
 use governance::wire::requests::RequestView;
 
-/// Nudges those who can still finish a stale request: one's own, or any with `requests.manage`.
+/// Nudges the members whose approvals can still complete a stale request. Needs `requests.manage`, unless it's the
+/// caller's own request. Not available to tokens.
 ///
-/// # Errors
-/// Request not found, a missing permission, [`governance::Refusal::Closed`], and that it is not stale,
-/// was nudged lately, or that nobody can finish it. Tokens do not nudge.
+/// Fails if the request is closed, isn't stale, was nudged recently, or can no longer reach its quorum.
 #[tracing::instrument(skip_all)]
 pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.in_person(t!(errors.nudge))?;
@@ -26,7 +25,7 @@ pub async fn nudge(system: &System, caller: &Caller, id: RequestId) -> Result<Re
         request.acts_for(caller.member, &facts)?;
         request.nudge_due(now)?;
     }
-    // Who can finish it is worked out while nothing is locked.
+    // Compute the recipients before taking any lock.
     let by = caller.member;
     let whom = blocking(move || request.nudged(by, &facts.roster)).await?;
     act(system, caller, id, |request, facts| Ok(request.nudge(facts, caller.member, whom, system.now())?)).await

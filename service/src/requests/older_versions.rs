@@ -1,4 +1,4 @@
-//! Pending requests that a change of a policy left under an older version.
+//! Counts pending requests that still use an older version of a policy.
 
 use crate::store::cache::open_requests::{Frozen, look};
 use crate::store::policies;
@@ -7,10 +7,7 @@ use governance::StateName;
 use governance::ids::TemplateId;
 use governance::wire::directory::TokenScope;
 
-/// How many pending requests wait for an older version of a policy than its current one.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns the number of pending requests that await approval under an older version of the policy.
 #[tracing::instrument(skip_all)]
 pub async fn on_older_versions(system: &System, caller: &Caller, policy: TemplateId) -> Result<u64, Error> {
     caller.scope(TokenScope::RequestsRead)?;

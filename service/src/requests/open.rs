@@ -1,4 +1,4 @@
-//! Opening a request.
+//! Opens a request.
 
 use super::checked_payload::{CheckedPayload, schema_for};
 use super::execute;
@@ -17,19 +17,18 @@ use governance::wire::requests::{OpenBody, RequestView, check_text};
 use governance::{Action, Executor, Facts, FieldErrors, Permission};
 use std::collections::BTreeSet;
 
-/// A request that was opened, now or by an earlier call with the same key.
+/// A request that was opened by this call, or by an earlier call with the same idempotency key.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Opened {
     pub request: RequestView,
-    /// Whether this call opened it.
+    /// Whether this call opened the request.
     pub created: bool,
 }
 
 /// Opens a request on behalf of the caller, who needs `requests.open`.
 ///
-/// # Errors
-/// [`Error::Invalid`] for malformed input, [`governance::Refusal::Violations`] for governance
-/// checks, [`Error::Conflict`] for a key that was used for something else.
+/// Fails with [`governance::Refusal::Violations`] if a governance check fails, and with [`Error::Conflict`] if the
+/// idempotency key was used for a different call.
 #[tracing::instrument(skip_all)]
 pub async fn open(
     system: &System,
@@ -41,9 +40,6 @@ pub async fn open(
 }
 
 /// Like [`open`], for a request whose approval also covers files or a command line.
-///
-/// # Errors
-/// As [`open`].
 #[tracing::instrument(skip_all)]
 pub async fn open_bound(
     system: &System,
@@ -55,7 +51,7 @@ pub async fn open_bound(
     once(key, || open_checked(system, caller, &body, bound, key)).await
 }
 
-/// Checks the payload, then opens the request; anew where the action got another schema meanwhile.
+/// Validates the payload, then opens the request. Starts over if the action's schema has changed meanwhile.
 async fn open_checked(
     system: &System,
     caller: &Caller,
@@ -72,7 +68,7 @@ async fn open_checked(
     }
 }
 
-/// The action's schema is not the one that the payload was held against.
+/// Signals that the action's schema changed after the payload was validated. Holds the new schema.
 struct OtherSchema(Option<String>);
 
 async fn open_once(
@@ -100,7 +96,7 @@ async fn open_once(
     let new =
         NewRequest { bound: bound.clone(), ..check(&tx, system, caller, body, payload.found.clone(), &facts).await? };
     check_bound(&tx, caller, &new, &facts).await?;
-    // What Countersign executes itself is no less than the change that it brings about.
+    // Requesting an action that Countersign runs needs the same permissions as making the change directly.
     for needed in new.action.needs() {
         tx.authorize(caller, *needed).await?;
     }
@@ -112,23 +108,24 @@ async fn open_once(
     Ok(Ok(Opened { request: view(context, done.request, done.facts).await?, created: true }))
 }
 
-/// The request as its requester sees it, with the session that doesn't cover their token.
+/// Builds the requester's view, which also names their break-glass session if it doesn't cover their token.
 async fn view(context: ViewContext, request: Request, facts: Facts) -> Result<RequestView, Error> {
     let session = request.session_without_token(&facts, context.now).map(|session| session.id);
     Ok(RequestView { token_not_covered_by: session, ..context.finish(request, facts).await? })
 }
 
-/// What a request is opened with, checked.
+/// The validated input for opening a request.
 pub(crate) struct NewRequest {
     pub action: Action,
     pub target: Target,
-    /// What it touches, where that is more than the target.
+    /// All affected targets, if there are others besides `target`.
     pub touches: BTreeSet<Target>,
     pub reason: String,
     pub payload: Option<Payload>,
     pub bound: BoundInputs,
+    /// The ID and number of the earlier request that this one resubmits.
     pub resubmission_of: Option<(RequestId, u64)>,
-    /// Who started the job, as the caller told it.
+    /// The person who started the CI job, as reported by the caller.
     pub triggered_by: Option<String>,
 }
 
@@ -163,7 +160,7 @@ async fn check(
         keep(Err(FieldErrors::one("action", t!(requests.break_glass_not_direct))));
     }
     if action == Ok(Action::EnvironmentPolicyUpdate) {
-        // Its payload is what Countersign executes, so it is made by binding, never by hand.
+        // Countersign applies this action's payload, so only the policy operations can create it.
         keep(Err(FieldErrors::one("action", t!(requests.policy_change_not_direct))));
     }
     let resubmission_of = match body.resubmission_of {
@@ -184,11 +181,11 @@ async fn check(
             let (touches, bound) = (BTreeSet::new(), BoundInputs::default());
             Ok(NewRequest { action, target, touches, reason, payload, bound, resubmission_of, triggered_by })
         }
-        _ => Err(Error::internal("a request without errors is complete")),
+        _ => Err(Error::internal("a validated request lacks a required field")),
     }
 }
 
-/// Only the caller can check bound inputs before it runs, so they are refused for requests that someone else runs.
+/// Rejects bound inputs unless the caller runs the request, because only the caller can verify them before the run.
 async fn check_bound(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) -> Result<(), Error> {
     if new.bound.is_empty() {
         return Ok(());
@@ -202,8 +199,8 @@ async fn check_bound(tx: &Tx, caller: &Caller, new: &NewRequest, facts: &Facts) 
     Ok(())
 }
 
-/// Opens a request in a transaction, supersedes older ones with it, and carries it out at once if it is
-/// allowed and Countersign executes it itself.
+/// Opens a request inside a transaction and supersedes older requests. Runs it immediately if it needs no approval and
+/// Countersign is its executor.
 pub(crate) async fn open_in(
     tx: &Tx,
     system: &System,

@@ -1,5 +1,5 @@
-//! Digests of requests that were opened when numbers in JSON were still rounded: they are kept, and one can stand for
-//! several payloads.
+//! Handles legacy payload digests, which were computed with JSON numbers rounded. Requests keep those digests, and one
+//! can match several payloads.
 
 use crate::blocking::blocking;
 use crate::store::{Tx, bound_inputs, requests};
@@ -8,21 +8,21 @@ use governance::ids::RequestId;
 use governance::payload::same_content;
 use governance::{Digest, Payload, Refusal, Request};
 
-/// The digest that a claim presents.
+/// The payload digest that a caller presents with a claim.
 pub(super) struct Presented {
-    /// The request's own, where the presented one is of the same content.
+    /// The request's stored digest if the presented one denotes the same content, and otherwise the presented one.
     pub digest: Digest,
-    /// It is the approved payload's, but could as well be another's.
+    /// Whether the presented digest is the approved payload's rounded digest, which other payloads can share.
     rounded: bool,
 }
 
 impl Presented {
-    /// Looks into the payload where the request has another digest. That can take a while, so it is done before anything
-    /// is locked: neither ever changes.
+    /// Compares the presented digest with the payload if it differs from the stored digest. That can be slow, so it
+    /// runs before anything is locked. It's safe because the payload and the stored digest never change.
     pub(super) async fn of(system: &System, caller: &Caller, id: RequestId, digest: Digest) -> Result<Self, Error> {
         let tx = system.store.read_single().await?;
         let approved = requests::digest(&tx, caller.organization, id).await?;
-        // The claim itself says that there is no such request.
+        // An unknown request is reported later, by the claim itself.
         let Some(approved) = approved.filter(|approved| *approved != digest) else {
             return Ok(Self { digest, rounded: false });
         };
@@ -35,7 +35,7 @@ impl Presented {
         blocking(compare).await
     }
 
-    /// The refusal of the claim, with advice for commands and pipelines that still round numbers.
+    /// Adds advice to a payload mismatch if the client still rounds numbers when computing the digest.
     pub(super) fn advise(&self, mut refusal: Refusal) -> Refusal {
         if let (true, Refusal::Violations(violations)) = (self.rounded, &mut refusal) {
             for violation in violations.iter_mut().filter(|violation| violation.code == "payload-mismatch") {
@@ -46,7 +46,8 @@ impl Presented {
     }
 }
 
-/// Gives each request the exact digest of its payload and bound inputs, by which they can be compared.
+/// Replaces each request's digest with the exact digest of its payload and bound inputs, so that requests can be
+/// compared.
 pub(super) async fn make_exact(tx: &Tx, chosen: &mut [Request]) -> Result<(), Error> {
     let kinds = requests::media_types(tx, chosen.iter().map(|request| request.id)).await?;
     let is_json = |request: &&mut Request| kinds.get(&request.id).is_some_and(|kind| kind == "application/json");

@@ -1,4 +1,4 @@
-//! Gating a request anew.
+//! Re-evaluates a request under the current policies.
 
 use super::act;
 use crate::{Caller, Error, System};
@@ -6,11 +6,8 @@ use governance::Permission;
 use governance::ids::RequestId;
 use governance::wire::requests::RequestView;
 
-/// Puts a pending request under the current versions of its policies. Needs `policies.manage`.
-///
-/// # Errors
-/// Request not found; a missing permission; [`governance::Refusal::NothingNewer`]; a request that is
-/// no longer pending; violations.
+/// Moves a pending request to the current versions of its policies. Needs `policies.manage`. Fails with
+/// [`governance::Refusal::NothingNewer`] if it already uses them.
 #[tracing::instrument(skip_all)]
 pub async fn reevaluate(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     let read = system.store.read().await?;

@@ -1,4 +1,4 @@
-//! Reminders and escalation of requests that wait long: a part of [`super::upkeep`].
+//! Sends reminders and escalations for requests that have waited too long, as part of [`super::upkeep`].
 
 use crate::blocking::blocking;
 use crate::outbox::POSTPONE_DELAY;
@@ -6,11 +6,10 @@ use crate::store::{reminders as store, requests};
 use crate::{Error, System};
 use governance::ids::{OrganizationId, RequestId};
 
-/// How many requests are looked at in one go.
 const BATCH: u64 = 100;
 
-/// Tells what is due, once each. Gives of how many requests something was told. What goes wrong with one request is
-/// logged and leaves the others alone.
+/// Sends each due reminder and escalation once, and returns for how many requests one was sent. A failure with one
+/// request is logged and doesn't affect the others.
 pub(super) async fn run(system: &System) -> Result<usize, Error> {
     let due = store::due(&system.store.read().await?, system.now(), BATCH).await?;
     let mut told = 0;

@@ -1,14 +1,12 @@
-//! Requesting changes before one approves.
+//! Lets an approver request changes without deciding.
 
 use super::act::add;
 use crate::{Caller, Error, Idempotency, System};
 use governance::ids::RequestId;
 use governance::wire::requests::{RequestView, check_text};
 
-/// Adds a comment that asks for changes. The request stays pending, and the caller can still decide.
-///
-/// # Errors
-/// [`Error::Invalid`] for an empty comment; request not found, not an eligible approver, closed. Tokens do not comment.
+/// Adds a non-empty comment that asks for changes. The request stays pending, and the caller can still decide. Only
+/// eligible approvers can do this, and not through a token.
 #[tracing::instrument(skip_all)]
 pub async fn request_changes(
     system: &System,

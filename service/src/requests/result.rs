@@ -1,4 +1,4 @@
-//! Reporting on an execution.
+//! Reports the result of running a claimed request.
 
 use super::act::act;
 use crate::store::executions;
@@ -9,13 +9,11 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::{RequestView, ResultBody, ResultStatus};
 use governance::{Permission, Refusal};
 
-/// Reports that the execution which a claim started succeeded or failed: on one's own request, or any with
-/// `requests.manage`. Where an executor has the request, its callback reports, and nobody else without
+/// Reports whether a claimed request succeeded or failed. Needs `requests.manage`, unless it's the caller's own
+/// request. If an executor claimed the request, its callback reports the result, and reporting here always needs
 /// `requests.manage`.
 ///
-/// # Errors
-/// [`Refusal::ClaimNotFound`], [`Refusal::Closed`] for a second report, [`Refusal::ExecutorInCharge`], a missing
-/// permission.
+/// Fails with [`Refusal::ClaimNotFound`], [`Refusal::ExecutorInCharge`], or [`Refusal::Closed`] for a second report.
 #[tracing::instrument(skip_all)]
 pub async fn report(system: &System, caller: &Caller, id: RequestId, body: ResultBody) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;
@@ -24,7 +22,7 @@ pub async fn report(system: &System, caller: &Caller, id: RequestId, body: Resul
         ResultStatus::Succeeded => Ok(detail),
         ResultStatus::Failed => Err(detail),
     };
-    // A claim never passes to other hands, so this may be read before.
+    // A claim never changes owner, so it's safe to read this before the write transaction.
     let execution = executions::of_request(&system.store.read_single().await?, id).await?;
     let executor = execution.filter(|execution| execution.claim.is_some()).map(|execution| execution.of);
     act(system, caller, id, |request, facts| {

@@ -1,4 +1,4 @@
-//! Handing an approved request to its executor once more.
+//! Retries handing an approved request to its executor.
 
 use super::view::ViewContext;
 use crate::blocking::blocking;
@@ -10,11 +10,10 @@ use governance::wire::directory::TokenScope;
 use governance::wire::requests::RequestView;
 use governance::{Executor, StateName};
 
-/// Lets Countersign try again to claim an approved request for its executor, where something stood in the way: one's
-/// own request, or any with `requests.manage`. Nothing was sent yet, and everything is checked again.
+/// Retries claiming an approved request for its executor, after the claim was refused. Needs `requests.manage`, unless
+/// it's the caller's own request. Nothing has been sent yet, and all checks run again.
 ///
-/// # Errors
-/// [`Error::Conflict`] where it is not approved, in no executor's hands, or on its way already; a missing permission.
+/// Fails with [`Error::Conflict`] if the request isn't approved, has no executor, or is already being sent.
 #[tracing::instrument(skip_all)]
 pub async fn resume(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.scope(TokenScope::RequestsClaim)?;

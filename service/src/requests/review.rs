@@ -1,4 +1,4 @@
-//! Reviewing in person.
+//! Submits and retracts reviews. Only people can review, not tokens.
 
 use super::act::act;
 use crate::{Caller, Error, System};
@@ -8,12 +8,10 @@ use governance::policy::Approval;
 use governance::request::{Request, Verdict};
 use governance::wire::requests::{RequestView, ReviewBody, check_text};
 
-/// Approves or rejects a request, in the caller's name or in that of somebody whose delegate they are.
+/// Approves or rejects a request, in the caller's own name or as someone's delegate.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the field `onBehalfOf`; request not found, not an eligible approver, already reviewed, closed;
-/// [`governance::Refusal::Superseded`] for an approval that does not name the newer request;
-/// [`governance::Refusal::StepUpRequired`] for one that a policy requires to be confirmed. Tokens never review.
+/// Fails with [`governance::Refusal::Superseded`] if an approval of a superseded request doesn't name the newer
+/// request, and with [`governance::Refusal::StepUpRequired`] if a policy requires a second-factor confirmation.
 #[tracing::instrument(skip_all)]
 pub async fn review(system: &System, caller: &Caller, id: RequestId, body: ReviewBody) -> Result<RequestView, Error> {
     caller.in_person(t!(errors.review_requests))?;
@@ -26,7 +24,8 @@ pub async fn review(system: &System, caller: &Caller, id: RequestId, body: Revie
     .await
 }
 
-/// In whose name a member decides: in the one that they ask for, or in the first of those that they can.
+/// Determines on whose behalf the reviewer decides: the member named in `on_behalf_of`, or else the first member for
+/// whom they can review.
 fn name(request: &Request, by: MemberId, wanted: Option<&str>, roster: &Roster) -> Result<Approval, Error> {
     let Some(wanted) = wanted.filter(|wanted| !wanted.trim().is_empty()) else {
         return Ok(request.names(by, roster).first().copied().unwrap_or_else(|| by.into()));
@@ -39,10 +38,8 @@ fn name(request: &Request, by: MemberId, wanted: Option<&str>, roster: &Roster) 
     Ok(Approval { of, by })
 }
 
-/// Takes one's own approval back while the request is pending.
-///
-/// # Errors
-/// [`governance::Refusal::NothingToRetract`], [`governance::Refusal::Closed`]. Tokens never review.
+/// Retracts the caller's own approval while the request is pending. Fails with
+/// [`governance::Refusal::NothingToRetract`] or [`governance::Refusal::Closed`].
 #[tracing::instrument(skip_all)]
 pub async fn retract(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     caller.in_person(t!(errors.review_requests))?;

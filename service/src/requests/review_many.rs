@@ -1,4 +1,4 @@
-//! Reviewing several requests with one decision.
+//! Bulk review: one decision for several requests.
 
 use super::list::{ViewOf, view_for};
 use super::payload_digest;
@@ -14,10 +14,8 @@ use std::collections::BTreeSet;
 
 type BulkReviewResult = (RequestRef, Result<RequestView, Error>);
 
-/// Requests as the caller sees them, in the order of `ids`, each once: what is to be decided together.
-///
-/// # Errors
-/// Request not found, for any of them; [`Error::Invalid`] for more than [`TOGETHER_MOST`].
+/// Returns the views of the requests selected for a bulk review, in the order of `ids` and without duplicates. Fails if
+/// any is unknown, or if there are more than [`TOGETHER_MOST`].
 #[tracing::instrument(skip_all)]
 pub async fn show_many(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -26,10 +24,7 @@ pub async fn show_many(system: &System, caller: &Caller, ids: &[RequestId]) -> R
     show_in(tx, system, caller, once_each(ids)?, RequestView::of).await
 }
 
-/// Requests as the caller sees them in a list, in this order; any number of them.
-///
-/// # Errors
-/// Request not found.
+/// Returns the list views of any number of requests, in the order of `ids`.
 #[tracing::instrument(skip_all)]
 pub async fn show_all(system: &System, caller: &Caller, ids: &[RequestId]) -> Result<Vec<RequestView>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -60,12 +55,11 @@ async fn show_in(
     blocking(view).await
 }
 
-/// Approves or rejects several requests of equal action and payload, each in a transaction of its own: a
-/// refusal of one leaves the others. Gives, in the order of `ids`, each as it is then, or why it was refused.
+/// Approves or rejects several requests that have the same action and payload. Each has its own transaction, so a
+/// refusal doesn't affect the others. Returns each request's new state or its refusal, in the order of `ids`.
 ///
-/// # Errors
-/// Nothing was reviewed: a token (they never review), a request that is not found, [`Error::Invalid`] where the
-/// comment is too long or the requests may not be decided together ([`check_together`]).
+/// An overall error means that nothing was reviewed, for example because the requests can't be decided together
+/// ([`check_together`]).
 #[tracing::instrument(skip_all)]
 pub async fn review_many(
     system: &System,
@@ -84,7 +78,7 @@ pub async fn review_many(
         }
         payload_digest::make_exact(&tx, &mut chosen).await?;
     }
-    // Neither action nor payload of a request ever changes, so this still holds when it is reviewed.
+    // A request's action and payload never change, so this check still holds when each is reviewed.
     check_together(&chosen)?;
     let mut done = Vec::new();
     for request in chosen {
@@ -94,7 +88,7 @@ pub async fn review_many(
     Ok(done)
 }
 
-/// The ids without repetitions; not so many that reading them takes long.
+/// Removes duplicate IDs, and enforces the bulk review limit so that loading stays fast.
 fn once_each(ids: &[RequestId]) -> Result<Vec<RequestId>, Error> {
     let mut seen = BTreeSet::new();
     let ids: Vec<RequestId> = ids.iter().copied().filter(|id| seen.insert(*id)).collect();

@@ -1,4 +1,4 @@
-//! Looking at a request, and at what opening one would lead to.
+//! Reads a request, and previews the result of opening one.
 
 use super::view::ViewContext;
 use crate::blocking::blocking;
@@ -29,42 +29,40 @@ use std::collections::BTreeSet;
 pub struct Detail {
     pub request: RequestView,
     pub payload: Option<Payload>,
+    /// The files and the command line that the approval covers.
     pub bound: BoundInputs,
-    /// What it would change of policies; empty for everything but a change of policies that is open.
+    /// The policy changes that the request would make. Empty unless it's an open request to change policies.
     pub changes: Vec<Planned>,
-    /// In the order in which it happened.
+    /// The request's events, oldest first.
     pub timeline: Vec<EventView>,
-    /// The request that it follows.
+    /// The earlier request that this one resubmits.
     pub earlier: Option<Earlier>,
-    /// The requests that follow it, the first one first.
+    /// The requests that resubmit this one, oldest first.
     pub resubmissions: Vec<RequestRef>,
-    /// Since when its pipeline has been silent: the API token that opened it was last used then, and whoever waits for
-    /// a request asks about it several times a minute. Only while it is pending.
+    /// The last use of the API token that opened this pending request, if its pipeline seems to have stopped. A waiting
+    /// pipeline polls several times a minute.
     pub silent_since: Option<Timestamp>,
 }
 
-/// How long a token can be unused before its pipeline counts as silent: a use is noted once a minute, and a pipeline
-/// tries again for some minutes where the server could not be reached.
+/// The time without token use after which a pipeline counts as stopped. Token use is recorded once a minute, and a
+/// pipeline retries for a few minutes if it can't reach the server.
 const SILENT_AFTER: TimeDelta = TimeDelta::minutes(6);
 
-/// The request that another one asks for again.
+/// The earlier request that a resubmission replaces.
 #[derive(Clone, Debug)]
 pub struct Earlier {
     pub request: RequestRef,
     pub action: Action,
-    /// The target in words.
+    /// The target's name.
     pub target: String,
     pub reason: String,
     pub payload: Option<Payload>,
     pub bound: BoundInputs,
-    /// What changed since.
+    /// The changes between this request and its resubmission.
     pub since: Since,
 }
 
-/// A request as the caller sees it.
-///
-/// # Errors
-/// Request not found.
+/// Returns the caller's view of a request.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<RequestView, Error> {
     may_follow(caller)?;
@@ -77,15 +75,12 @@ pub async fn show(system: &System, caller: &Caller, id: RequestId) -> Result<Req
     context.finish(request, facts).await
 }
 
-/// Who opens requests may see what comes of them.
+/// Requires the scope `requests.read` or `requests.open`, because a token that opens requests can follow their outcome.
 pub(super) fn may_follow(caller: &Caller) -> Result<(), Error> {
     caller.scope(TokenScope::RequestsRead).or_else(|_| caller.scope(TokenScope::RequestsOpen))
 }
 
-/// A request with its payload and timeline. Every member may see it.
-///
-/// # Errors
-/// Request not found.
+/// Returns a request with its payload and timeline. Every member can see it.
 #[tracing::instrument(skip_all)]
 pub async fn detail(system: &System, caller: &Caller, id: RequestId) -> Result<Detail, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -132,10 +127,7 @@ async fn earlier(tx: &Tx, caller: &Caller, request: &Request, now: Timestamp) ->
     Ok(Some(Earlier { request: RequestRef { id, number }, action, target: target_name, reason, payload, bound, since }))
 }
 
-/// The number of a request, and its payload as it is stored. Every member may see it.
-///
-/// # Errors
-/// Request not found.
+/// Returns a request's number and its stored payload. Every member can see them.
 #[tracing::instrument(skip_all)]
 pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<(u64, Option<Payload>), Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -145,47 +137,44 @@ pub async fn payload(system: &System, caller: &Caller, id: RequestId) -> Result<
     Ok((request.number, requests::payload(&tx, id).await?))
 }
 
-/// The changes that a request for a change of policies asks for, while they can still be compared
-/// with what is in force.
+/// Returns the changes that a policy change request proposes, while they can still be compared with the current
+/// policies.
 fn changes(request: &Request, payload: Option<&Payload>, facts: &Facts, now: Timestamp) -> Vec<Planned> {
     let set = payload.and_then(|payload| request.asked_changes(payload, now));
     set.map(|set| set.planned(facts, now)).unwrap_or_default()
 }
 
-/// What opening a request would lead to.
+/// The predicted result of opening a request.
 #[derive(Clone, Debug)]
 pub struct Preview {
     pub gate: Gate,
     pub policies: Vec<PreviewPolicy>,
-    /// Who would finish it, where it would wait and somebody could.
+    /// A suggested set of approvers, if the request would be pending and its quorum can be reached.
     pub finish: Option<FinishView>,
-    /// The freezes that a break-glass session would bypass, in words.
+    /// Descriptions of the freezes that a break-glass session would bypass.
     pub freezes: Vec<String>,
     pub violations: Vec<Violation>,
-    /// For every policy, matched or not, why.
+    /// For each policy, the reason why it does or doesn't match.
     pub findings: Vec<Finding>,
-    /// The executor that would run it.
+    /// The executor that would run the request.
     pub executor: Option<ExecutorRef>,
 }
 
-/// A policy that would apply.
+/// A policy that would apply to the previewed request.
 #[derive(Clone, Debug)]
 pub struct PreviewPolicy {
     pub policy: Ref,
     pub mode: Mode,
     pub quorum: String,
-    /// Who could approve.
+    /// The members who could approve.
     pub eligible: Vec<Ref>,
     /// Approvers who are away.
     pub away: Vec<Absence>,
-    /// Why the present members could not satisfy it; empty when they could.
+    /// The reasons why the current members can't satisfy the policy. Empty if they can.
     pub infeasible: Vec<String>,
 }
 
-/// What would come of it if the caller opened this now. Nothing is written.
-///
-/// # Errors
-/// [`Error::Invalid`] for an action and target that do not fit.
+/// Predicts the result if the caller opened this request now. Writes nothing.
 #[tracing::instrument(skip_all)]
 pub async fn preview(
     system: &System,

@@ -1,12 +1,12 @@
-//! What opening a request does to older ones that ask for the same.
+//! Supersedes older requests for the same action and target when a new one is opened.
 
 use crate::Error;
 use crate::store::requests::LoadedRequest;
 use crate::store::{Tx, requests, superseding};
 use governance::{Facts, Timestamp};
 
-/// Tells the older pending requests that ask for the same that they are superseded by one that was
-/// just opened, and cancels them where the organization wants that. The organization is locked.
+/// Marks older pending requests for the same action and target as superseded by `newer`, and cancels them if the
+/// organization's settings say so. The organization must be locked.
 pub(super) async fn supersede(tx: &Tx, newer: &LoadedRequest, facts: &Facts, now: Timestamp) -> Result<(), Error> {
     let which = facts.settings.superseding;
     let all = superseding::older(tx, newer.organization, &newer.request, which, now).await?;

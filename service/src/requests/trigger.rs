@@ -1,5 +1,5 @@
-//! Who counts as the requester of a request: a pipeline asks for the member who started its job, not for the owner of its
-//! API token. So no one starts a pipeline and approves it.
+//! Determines the requester of a request. A pipeline requests on behalf of the member who started its job, not the
+//! owner of its API token, so that no one can start a pipeline and approve its request.
 
 use crate::{Caller, Error};
 use governance::event::TriggerRef;
@@ -7,18 +7,18 @@ use governance::fields::required_line;
 use governance::ids::MemberId;
 use governance::{FieldErrors, Member, Roster};
 
-/// Who counts as the requester, and who opened the request.
+/// The member who counts as the requester, and the member whose token opened the request.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Trigger {
     pub requester: MemberId,
-    /// The owner of the API token, where it's known who started the job.
+    /// The owner of the API token, if the member who started the job is known.
     pub opened_by: Option<MemberId>,
-    /// What the event tells of who started the job, where that isn't the owner of the API token.
+    /// The person who started the job, for the audit event. `None` if that is the token's owner.
     pub triggered_by: Option<TriggerRef>,
 }
 
 impl Trigger {
-    /// The name that a caller gives for who started the job, if any.
+    /// Validates the `triggeredBy` name that the caller reports, if any. Only tokens can report one.
     pub fn check(errors: &mut FieldErrors, caller: &Caller, told: Option<&str>) -> Option<String> {
         let told = told.map(str::trim).filter(|told| !told.is_empty())?;
         if caller.token.is_none() {
@@ -27,10 +27,8 @@ impl Trigger {
         Some(required_line(errors, "triggeredBy", told, 600))
     }
 
-    /// Who counts as the requester of what a caller asks for. What an ID token proved can't be overruled.
-    ///
-    /// # Errors
-    /// [`Error::Invalid`] with the field `triggeredBy`.
+    /// Determines the requester. Fails with [`Error::Invalid`] if the `reported` name contradicts what an ID token
+    /// proved.
     pub fn find(caller: &Caller, told: Option<&str>, roster: &Roster) -> Result<Self, Error> {
         let in_person = Self { requester: caller.member, opened_by: None, triggered_by: None };
         let Some(token) = &caller.token else { return Ok(in_person) };

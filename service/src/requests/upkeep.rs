@@ -1,5 +1,5 @@
-//! What time and changed memberships do to requests. A worker calls it every few seconds;
-//! decisions never wait for it, since they look at the clock and the roster themselves.
+//! Updates requests as deadlines pass and memberships change. A worker runs it every few seconds. Decisions don't
+//! depend on it, because they check the clock and the roster themselves.
 
 use super::act::act_alone;
 use super::reminders;
@@ -9,16 +9,19 @@ use crate::{Error, System, break_glass, delegations, notifications};
 use governance::ids::{OrganizationId, RequestId};
 use governance::{Facts, Request, StateName, Timestamp};
 
-/// How many deadlines are recorded in one go.
+/// The maximum number of passed deadlines recorded in one round.
 const BATCH: u64 = 200;
 
-/// How many requests are read at once.
+/// The number of requests loaded at once to recheck their quorums.
 const IN_MEMORY: usize = 200;
 
-/// Records every deadline that has come. Approves requests whose quorum holds since somebody's membership changed, and
-/// sets approved ones back whose quorum no longer does, so that people can approve them again. Sends the reminders that
-/// are due, and brings notifications up to date. Gives how many requests changed. What goes wrong with one request is
-/// logged and leaves the others alone.
+/// Runs one round, and returns the number of requests that changed. A failure with one request is logged and doesn't
+/// affect the others. A round:
+///
+/// - records passed deadlines
+/// - approves requests whose quorum is met after a membership change
+/// - returns approved requests to pending if their quorum is no longer met
+/// - sends due reminders, and updates break-glass sessions, delegations and notifications
 #[tracing::instrument(skip_all)]
 pub async fn run(system: &System) -> Result<usize, Error> {
     let (due, outdated) = {
@@ -44,8 +47,8 @@ pub async fn run(system: &System) -> Result<usize, Error> {
     Ok(changed)
 }
 
-/// Pending requests whose quorum holds, and approved ones whose quorum doesn't. They are few, and finding them must not keep
-/// writers waiting.
+/// Finds pending requests whose quorum is met, and approved ones whose quorum isn't. They're rare, so the search uses a
+/// read transaction and doesn't block writers.
 async fn outdated(tx: &Tx, system: &System, now: Timestamp) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
     let mut found = Vec::new();
     for mark in quorums::marks(tx).await? {
@@ -55,7 +58,7 @@ async fn outdated(tx: &Tx, system: &System, now: Timestamp) -> Result<Vec<(Organ
             for request in quorums::reviewed(tx, ids, now).await? {
                 let is_approved = request.state.name() == StateName::Approved;
                 if request.session.is_none() && request.quorum_holds(&roster) != is_approved {
-                    // Checked again in the next round: the change can fail, and a newer request can end.
+                    // Check again in the next round, because the update can fail, and a superseding request can end.
                     all_agree = false;
                     found.extend(request.superseded_by.is_none().then_some((mark.organization, request.id)));
                 }
@@ -68,10 +71,10 @@ async fn outdated(tx: &Tx, system: &System, now: Timestamp) -> Result<Vec<(Organ
     Ok(found)
 }
 
-/// Whether the request changed. Logs what went wrong.
+/// Returns whether the request changed. Logs an error and treats it as no change.
 fn changed_or_logged(id: RequestId, result: Result<bool, Error>) -> bool {
     result.unwrap_or_else(|error| {
-        tracing::error!(request = %id, error = &error as &dyn std::error::Error, "the upkeep of a request failed");
+        tracing::error!(request = %id, error = &error as &dyn std::error::Error, "failed to expire or recheck a request");
         false
     })
 }

@@ -1,5 +1,5 @@
-//! A request as the caller sees it: what is read for it in the transaction, and what is worked out
-//! after it, off the threads that serve requests and while nothing is locked.
+//! Builds the caller's view of a request in two steps. The data is loaded in the transaction, and the view is computed
+//! afterwards, on a blocking thread if it's expensive and with no lock held.
 
 use crate::blocking::blocking_if_many;
 use crate::executors;
@@ -13,16 +13,16 @@ use governance::wire::privacy::PayloadRemoved;
 use governance::wire::requests::{RequestView, Viewer};
 use governance::{Facts, StateName, Timestamp};
 
-/// What the view of a request is made of, besides the request and the facts.
+/// The data needed for a request's view, besides the request and the facts.
 pub(super) struct ViewContext {
     media_type: Option<String>,
-    /// When the payload was removed, if it was.
+    /// The record of the payload's removal, if it was removed.
     removed: Option<PayloadRemoved>,
-    /// In whose hands it is, and how far that has come.
+    /// The request's execution, if it was handed to an executor.
     execution: Option<Execution>,
-    /// What was said when it was cancelled.
+    /// The comment given on cancellation, or empty.
     cancelled: String,
-    /// In whose hands it could come, where it is in nobody's.
+    /// The organization's executors, to predict which one will run a pending request.
     executors: Vec<Executor>,
     viewer: Viewer,
     base_url: String,
@@ -30,7 +30,6 @@ pub(super) struct ViewContext {
 }
 
 impl ViewContext {
-    /// Reads it in the transaction.
     pub(super) async fn read(
         tx: &Tx,
         system: &System,
@@ -56,12 +55,13 @@ impl ViewContext {
         })
     }
 
-    /// [`Self::view`], where it keeps no other call waiting.
+    /// Calls [`Self::build_view`], on a blocking thread if the organization is large.
     pub(super) async fn finish(self, request: Request, facts: Facts) -> Result<RequestView, Error> {
         blocking_if_many(&facts.roster.clone(), move || self.view(&request, &facts)).await
     }
 
-    /// The request as the caller sees it. Looks for who could finish it, so not to be made while others wait.
+    /// Builds the caller's view. Searching for suggested approvers can be slow, so don't call this while holding a
+    /// lock.
     pub(super) fn view(self, request: &Request, facts: &Facts) -> RequestView {
         let Self { media_type, removed, execution, cancelled, executors, viewer, base_url, now } = self;
         let view = RequestView::of(request, media_type, facts, viewer, &base_url, now);
@@ -85,7 +85,7 @@ impl ViewContext {
     }
 }
 
-/// The executor that would be in charge, were the request approved now.
+/// Returns the executor that would run the request if it were approved now.
 fn expected(executors: &[Executor], request: &Request, facts: &Facts) -> Option<ExecutorRef> {
     let executor = store::in_charge(executors, request, &facts.directory)?;
     Some(executor.named(&facts.directory))

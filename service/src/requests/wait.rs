@@ -1,4 +1,4 @@
-//! Waiting for a request to change its state: the long poll.
+//! Long polling for a change of a request's state.
 
 use super::show::{may_follow, show};
 use crate::store::requests;
@@ -8,23 +8,20 @@ use governance::wire::requests::RequestView;
 use governance::{StateName, Timestamp};
 use std::time::Duration;
 
-/// The longest wait.
 pub const LONGEST_WAIT: Duration = Duration::from_secs(60);
 
-/// What the caller knows of a request.
+/// The state of a request as the caller last saw it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct KnownState {
-    /// Its state; that of now, where absent.
+    /// The known state. Defaults to the current one.
     pub state: Option<StateName>,
-    /// How many reviews there are; where absent, reviews that decide nothing are not waited for.
+    /// The known number of reviews. If `None`, reviews that don't change the state don't end the wait.
     pub reviews: Option<usize>,
 }
 
-/// Holds the answer until the request is otherwise than the caller knows, or `patience` (at most [`LONGEST_WAIT`]) is
-/// over. A request that has ended is given at once. `closing` ends the wait early, when the process is about to end.
-///
-/// # Errors
-/// Request not found; the token was revoked meanwhile.
+/// Waits until the request differs from `known`, or until `max_wait` (capped at [`MAX_WAIT`]) has passed. Returns a
+/// finished request immediately. `shutdown` ends the wait early when the process is stopping. Fails if the token is
+/// revoked meanwhile.
 #[tracing::instrument(skip_all)]
 pub async fn wait(
     system: &System,

@@ -1,7 +1,7 @@
-//! One task for each process wakes the long polls, so that a waiting poll costs nothing.
+//! Wakes long polls from one task per process, so that a waiting poll costs nothing.
 //!
-//! After each commit, the task reads which requests have new events, and wakes only their polls. It also checks once a second, for
-//! deadlines and for notifications that were lost. It runs only while someone waits.
+//! After each commit, the task reads which requests have new events, and wakes only their polls. It also checks once a
+//! second, for deadlines and lost change notifications. The task runs only while a poll is waiting.
 
 use crate::store::watch::{self, Position};
 use crate::store::{Following, facts};
@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The long polls of a process; cheap to clone.
+/// A handle to this process's long polls. Cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Watcher(Arc<Mutex<Registry>>);
 
@@ -72,7 +72,7 @@ impl Watcher {
             };
             positions = match self.check(&system, &organizations, &positions).await {
                 Ok(positions) => positions,
-                // Each poll then reads for itself, and answers with the error if it lasts.
+                // Wake all polls. Each then reads for itself, and returns the error if it persists.
                 Err(_) => {
                     organizations.iter().for_each(|organization| self.wake(*organization, |_| true));
                     BTreeMap::new()
@@ -81,7 +81,7 @@ impl Watcher {
         }
     }
 
-    /// Wakes the polls that the changes since `known` concern, and returns the new positions.
+    /// Wakes the polls affected by changes since the `known` audit log positions, and returns the new positions.
     async fn check(
         &self,
         system: &System,
@@ -91,7 +91,7 @@ impl Watcher {
         let tx = system.store.read_single().await?;
         let positions = watch::positions(&tx, organizations).await?;
         for &(organization, position) in &positions {
-            // The sequence goes back when a backup is restored.
+            // The sequence number decreases when a backup is restored.
             let Some(known) = known.get(&organization).filter(|known| known.sequence <= position.sequence) else {
                 self.wake(organization, |_| true);
                 continue;
@@ -123,7 +123,7 @@ impl Watcher {
 }
 
 impl Subscription {
-    /// Returns when the request may have changed, `deadline` has passed, or the caller can't act anymore.
+    /// Waits until the request might have changed, `deadline` has passed, or the caller is no longer authenticated.
     pub(super) async fn woken(&self, deadline: Option<Timestamp>) {
         if let Some(poll) = self.watcher.lock().polls.get_mut(&self.organization).and_then(|all| all.get_mut(&self.key))
         {

@@ -1,4 +1,4 @@
-//! Claiming an approved request for its executor.
+//! Claims an approved request for its executor.
 
 use crate::store::executions::{self, Due, Execution};
 use crate::store::{executors, organizations, requests};
@@ -10,7 +10,7 @@ use governance::wire::executors::ExecutionView;
 use governance::{Facts, Payload, Refusal, Request, StateName, payload};
 use messages::outgoing::{Handover, execution_event};
 
-/// Claims an approved request for its executor, as anyone would. Gives whether it is claimed now.
+/// Claims an approved request for its executor, with the same checks as any claim. Returns whether the claim succeeded.
 pub(super) async fn claim(system: &System, due: Due) -> Result<bool, Error> {
     let now = system.now();
     let tx = system.store.write().await?;
@@ -30,7 +30,7 @@ pub(super) async fn claim(system: &System, due: Due) -> Result<bool, Error> {
     let decision = match loaded.request.clone().claim_for(&facts, &of, system.new_id(), digest, now) {
         Ok(decision) => decision,
         Err(refusal) => {
-            // Its time is over, which is recorded by whoever looks after deadlines.
+            // The request has expired. The worker that handles deadlines records that.
             stop(&mut execution, &refusal, system);
             executions::update(&tx, &execution).await?;
             tx.commit().await?;
@@ -53,7 +53,7 @@ pub(super) async fn claim(system: &System, due: Due) -> Result<bool, Error> {
             execution.next_at = Some(now);
             executions::update(&tx, &execution).await?;
         }
-        // One that lost its approval is in nobody's hands any more.
+        // Only fail the execution if the request is still approved. Losing the approval withdraws the execution.
         Err(refusal) if claimed.request.state_at(now) == StateName::Approved => {
             stop(&mut execution, &refusal, system);
             executions::update(&tx, &execution).await?;
@@ -65,7 +65,7 @@ pub(super) async fn claim(system: &System, due: Due) -> Result<bool, Error> {
     Ok(done)
 }
 
-/// It could not be claimed. Its requester may have it tried again.
+/// Fails an execution whose claim was refused. The requester can ask for a retry.
 fn stop(execution: &mut Execution, refusal: &Refusal, system: &System) {
     let says = match refusal {
         Refusal::Violations(violations) => {
@@ -77,7 +77,7 @@ fn stop(execution: &mut Execution, refusal: &Refusal, system: &System) {
     execution.end(ExecutionState::Failed, system.now());
 }
 
-/// What was claimed.
+/// A claimed request, with the data needed to build the message to its executor.
 struct Claimed<'a> {
     request: &'a Request,
     payload: Option<&'a Payload>,

@@ -1,4 +1,4 @@
-//! Letting an execution fail.
+//! Fails an execution that timed out or that its executor didn't accept.
 
 use crate::store::executions::{self, Due, Execution};
 use crate::store::requests;
@@ -6,8 +6,8 @@ use crate::{Error, System};
 use governance::Timestamp;
 use governance::execution::GivenUp;
 
-/// Lets an execution that has not ended fail for a reason, if there still is one. The reason is its result; what the
-/// executor answered last stays what it was.
+/// Fails an unfinished execution if `reason` still returns one once the row is locked. That reason becomes the result.
+/// The executor's last response is left unchanged.
 pub(super) async fn fail(
     system: &System,
     due: Due,
@@ -16,7 +16,7 @@ pub(super) async fn fail(
     let now = system.now();
     let tx = system.store.write().await?;
     let (loaded, facts) = requests::load_with_facts(&tx, due.organization, due.request, now).await?;
-    // Otherwise the executor was heard meanwhile.
+    // A different state means that the executor has responded meanwhile.
     let same = |execution: &Execution| execution.state == due.state;
     let Some(execution) = executions::lock(&tx, due.id).await?.filter(same) else { return Ok(()) };
     let (Some(why), Some(claim)) = (why(&execution, now), execution.claim) else { return Ok(()) };

@@ -21,7 +21,7 @@ use std::time::Duration;
 
 const MAX_EXECUTIONS_PER_POLL: u64 = 100;
 
-/// Longer than an attempt can take.
+/// The lease lasts longer than an attempt can take.
 const LEASE_DURATION: TimeDelta = TimeDelta::seconds(60);
 
 #[derive(Clone, Copy, Debug)]
@@ -30,6 +30,7 @@ pub struct Executions;
 /// A leased execution.
 #[derive(Clone, Debug)]
 pub struct OutgoingExecution {
+    /// The due row that was leased.
     due: Due,
     /// The number of this attempt, from 1.
     pub number: u32,

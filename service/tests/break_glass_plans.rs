@@ -1,5 +1,4 @@
-//! Lists of break-glass sessions are read along indexes: neither database reads or sorts all that there ever were for a
-//! page.
+//! Query plans of the break-glass session lists: loading a page uses an index, without a full scan or sort.
 
 use crate::inbox_plans::{plan, scans, sorts};
 use crate::support::{Cast, World, world_with_cast};
@@ -15,16 +14,15 @@ use service::store::break_glass::{Criteria, Which, select, select_skips};
 use service::store::entities::break_glass_sessions as sessions;
 use uuid::Uuid;
 
-/// How many sessions there are.
 const COUNT: usize = 10_000;
 
-/// One of so many was not reviewed, and one was not justified.
+/// One in this many sessions is unreviewed, and another one is unjustified.
 const RARE: usize = 500;
 
-/// How many rows one statement writes: PostgreSQL takes 65,535 parameters in one.
+/// Rows per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
 const CHUNK: usize = 1_000;
 
-/// 10,000 sessions, an hour apart, and a log in which some of them skipped something.
+/// Creates 10,000 sessions, an hour apart, and an audit log in which some of them bypassed approvals.
 async fn busy() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let target = TargetBody { project: Some("api".into()), environment: Some("staging".into()), cluster: None };
@@ -71,7 +69,7 @@ async fn busy() -> (World, Cast) {
         count: 20_000,
         until: noon(),
     }
-    // It also lets PostgreSQL know what there is.
+    // Writing the timeline also updates PostgreSQL's planner statistics.
     .write(&world.system.store)
     .await;
     (world, cast)
@@ -102,7 +100,7 @@ async fn each_list_is_walked_along_an_index_in_its_order() {
         (which(Which::Owing(noon())), unreviewed),
         (which(Which::Overdue { at: noon(), within: TimeDelta::days(7) }), unreviewed),
         (Criteria { holder, ..Criteria::default() }, of_holder),
-        // A month of everyone is small, too.
+        // One month of all holders' sessions is small too, so the general index is enough.
         (Criteria { holder, ..month }, all),
     ] {
         let behind = (noon() - TimeDelta::days(45), BreakGlassSessionId(Uuid::from_u128(7)));

@@ -1,5 +1,5 @@
-//! What Countersign carries out itself is checked again when it is approved: things may have changed
-//! while it waited.
+//! Actions that Countersign runs itself are validated again on approval, because the target can change while the
+//! request is pending.
 
 use crate::support::{Cast, World, world_with_cast};
 use governance::ids::RequestId;
@@ -18,7 +18,7 @@ fn at_production(policy: &str) -> BindBody {
     BindBody { policy: policy.to_owned(), environment: Some("api/production".into()), ..BindBody::default() }
 }
 
-/// A world in which one approval gates these actions on production.
+/// Creates a world in which these actions on production require one approval.
 async fn guarding(actions: &[&str]) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let guard = policy(json!({
@@ -36,7 +36,7 @@ fn waiting(gated: Gated) -> RequestId {
     }
 }
 
-/// Approves a request, even where a newer one asks for the same; gives its state and what is told of its execution.
+/// Approves a request, even if it's superseded. Returns its state and the detail of its execution result.
 async fn approve(world: &World, cast: &Cast, request: RequestId) -> (StateName, String) {
     let seen = requests::show(&world.system, &cast.bo, request).await.unwrap();
     let superseded_by = seen.superseded_by.map(|newer| newer.number);

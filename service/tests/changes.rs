@@ -1,4 +1,4 @@
-//! Whatever changes what gates an environment passes its gate, at every level.
+//! Changes to the policies that apply to an environment can themselves require approval, at every scope.
 
 use crate::support::{Cast, World, no, world_with_cast};
 use governance::event::EventKind;
@@ -20,7 +20,7 @@ fn approve() -> ReviewBody {
     ReviewBody::new(Verdict::Approve, "")
 }
 
-/// One approval by anybody, for these actions.
+/// Builds a policy that requires one approval by anyone for these actions.
 fn light(name: &str, scope: &str, actions: &[&str]) -> PolicyBody {
     PolicyBody {
         name: name.into(),
@@ -43,7 +43,8 @@ fn at_environment(name: &str) -> BindBody {
     BindBody { environment: Some(name.into()), ..BindBody::default() }
 }
 
-/// Production's own changes are guarded; a deployment gate hangs at the project.
+/// Creates a world in which policy changes on production require approval. Also returns a deployment policy that is
+/// bound to the project.
 async fn guarded() -> (World, Cast, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let at_project = BindBody { project: Some("api".into()), ..BindBody::default() };
@@ -60,7 +61,7 @@ fn version(base: u32, policy: PolicyBody) -> VersionBody {
 fn waits(gated: Option<Gated>) -> RequestId {
     match gated {
         Some(Gated::Pending { request, .. }) => request,
-        other => panic!("it should wait: {other:?}"),
+        other => panic!("expected a pending request: {other:?}"),
     }
 }
 
@@ -109,7 +110,7 @@ async fn what_becomes_impossible_while_it_waits_is_refused_and_said() {
 async fn an_approval_covers_only_the_environments_whose_policies_gave_it() {
     let (world, cast, _) = guarded().await;
     let system = &world.system;
-    // Bound to staging alone, so only staging's (absent) policies are asked.
+    // The policy is bound only to staging, which doesn't protect policy changes yet.
     let body = light("Narrow", "environment", &["release.deploy"]);
     let narrow = bound(&world, &cast.di, body.clone(), at_environment("api/staging")).await;
     let guard = light("Staging guard", "environment", &["environment.policy_update"]);
@@ -211,7 +212,7 @@ async fn a_policy_that_changed_while_its_binding_waited_is_not_bound() {
     let at = BindBody { policy: policy.to_string(), ..at_environment("api/production") };
     let (_, gated) = bindings::bind(system, &cast.di, &at, "", None).await.unwrap();
     let request = waits(Some(gated));
-    // Bound nowhere yet, so it can be changed at once.
+    // The policy isn't bound yet, so the change applies immediately.
     let weaker = PolicyBody { requester_can_approve: true, ..strict };
     let saved = policies::save(system, &cast.di, policy, &version(1, weaker)).await.unwrap();
     assert_eq!(saved.outcome, Some(Gated::Done { request: None }));

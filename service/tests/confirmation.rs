@@ -1,4 +1,4 @@
-//! Changes of membership that make policies or requests impossible are confirmed first.
+//! Membership changes need confirmation if they make a policy or a pending request impossible to satisfy.
 
 use crate::support::{Cast, World, no, world_with_cast};
 use governance::impact::Impact;
@@ -11,7 +11,7 @@ use governance::wire::requests::{OpenBody, RequestView, ReviewBody, TargetBody};
 use service::directory::{members, org_roles, teams};
 use service::{Error, bindings, policies, requests};
 
-/// A world in which a quorum of two teams gates production, and El waits for it.
+/// Creates a world in which production requires approval from two teams, and El has a pending request.
 async fn waiting() -> (World, Cast, RequestView) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap();
@@ -33,7 +33,7 @@ async fn waiting() -> (World, Cast, RequestView) {
 fn unconfirmed<T: std::fmt::Debug>(answer: Result<T, Error>) -> Impact {
     match answer {
         Err(Error::Unconfirmed(impact)) => impact,
-        other => panic!("expected to be asked, got {other:?}"),
+        other => panic!("expected a confirmation prompt, got {other:?}"),
     }
 }
 

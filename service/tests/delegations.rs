@@ -1,4 +1,4 @@
-//! Delegations through the verbs: set up, in force, used, ended.
+//! Creating, using and ending delegations.
 
 use crate::support::{Cast, World, field, world_with_cast};
 use chrono::TimeDelta;
@@ -16,7 +16,7 @@ use governance::{Permission, Refusal, StateName};
 use service::page::Seek;
 use service::{Caller, Error, bindings, delegations, notifications, policies, requests, service_accounts};
 
-/// A world in which one of these people has to approve for production, or a delegate.
+/// Creates a world in which production requires approval from one of these members or a delegate.
 async fn gated(approvers: &[&str]) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let users = approvers.iter().map(|name| (*name).to_owned()).collect();

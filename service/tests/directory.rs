@@ -1,4 +1,4 @@
-//! The directory: members, teams, org roles, the organization, and who may change them.
+//! The directory (members, teams, org roles and the organization), and the permissions needed to change it.
 
 use crate::support::{World, field, no, world_with_cast};
 use governance::Superseding;

@@ -50,13 +50,12 @@ async fn erase(world: &World, cast: &Cast, who: MemberId, name: &str, texts: boo
     erasure::erase(&world.system, &cast.di, who, &body(name, texts)).await.unwrap()
 }
 
-/// Renames a member.
 async fn rename(world: &World, cast: &Cast, who: &Caller, name: &str) {
     let body = MemberBody { name: Some(name.to_owned()), ..MemberBody::default() };
     members::update(&world.system, &cast.di, who.member, body, None).await.unwrap();
 }
 
-/// Where a text is anywhere in the database, as "table.column".
+/// Returns every database column that contains the text, as "table.column".
 async fn found(world: &World, text: &str) -> Vec<String> {
     let tx = world.system.store.read().await.unwrap();
     let backend = tx.get_database_backend();
@@ -78,14 +77,14 @@ async fn found(world: &World, text: &str) -> Vec<String> {
     found
 }
 
-/// The log is intact for the server, and for who verifies an export with a key.
+/// Asserts that the audit log verifies, both on the server and as an export checked with `key`.
 async fn intact(world: &World, cast: &Cast, key: &str) -> Intact {
     let seen = audit::verify(&world.system, &cast.di).await.unwrap();
     assert_eq!((seen.status, &seen.fault), (VerificationStatus::Intact, &None));
     exported(world, cast, &[key]).await.unwrap()
 }
 
-/// What someone finds who verifies an export with these keys.
+/// Exports the audit log and verifies the export with these public keys.
 async fn exported(world: &World, cast: &Cast, keys: &[&str]) -> Result<Intact, Fault> {
     let mut export = export::begin(&world.system, &cast.di, &Filter::default(), Format::Jsonl).await.unwrap();
     let mut bytes = Vec::new();
@@ -104,11 +103,10 @@ async fn key(world: &World, cast: &Cast) -> String {
     audit::public_key(&world.system, &cast.di).await.unwrap().public_key
 }
 
-/// The tables that hold ways into accounts, and what belongs to them.
+/// The tables that hold sign-in methods and related account data.
 const WAYS_IN: [&str; 7] =
     ["factors", "recovery_codes", "provider_links", "account_links", "account_mails", "known_browsers", "web_sessions"];
 
-/// Which of them have rows.
 async fn filled(world: &World) -> Vec<&'static str> {
     let tx = world.system.store.read().await.unwrap();
     let mut filled = Vec::new();
@@ -119,7 +117,7 @@ async fn filled(world: &World) -> Vec<&'static str> {
     filled
 }
 
-/// Gives someone a new email address, and every way into their account that there is.
+/// Gives an account a new email address and every sign-in method.
 async fn ways_in(world: &World, owner: &Caller, email: &str) {
     let okta = "https://acme.okta.example".to_owned();
     let provider = Provider { name: "Okta".into(), issuer: okta.clone(), domains: Vec::new(), sends_groups: true };
@@ -154,7 +152,7 @@ async fn ways_in(world: &World, owner: &Caller, email: &str) {
     let proof = proof(Some(Factor::Code));
     factors::add_passkey(system, login, proof, "Aabel's key", (&challenge, &made)).await.unwrap();
 
-    // The second browser is told by mail, and so is a link for a new password.
+    // Queue two mails: a new-browser alert for the second browser, and a password reset link.
     for agent in ["first/1.0", "Aabel/1.0"] {
         browsers::note_login(system, login, &Browser::new(agent, HERE), None).await.unwrap();
     }
@@ -165,7 +163,7 @@ async fn ways_in(world: &World, owner: &Caller, email: &str) {
     sessions::create(system, &session).await.unwrap();
 }
 
-/// Someone who left their name wherever people can.
+/// Creates a member whose name appears in every place that can store it.
 async fn active_member(world: &World, cast: &Cast) -> Caller {
     let (system, di) = (&world.system, &cast.di);
     let permissions = ["break_glass.initiate", "tokens.manage"].map(str::to_owned).to_vec();
@@ -189,7 +187,7 @@ async fn active_member(world: &World, cast: &Cast) -> Caller {
     let token =
         TokenBody { name: "Aabel's laptop".into(), scopes: vec!["requests.read".into()], expires_in_days: None };
     tokens::issue(system, &who, token, None).await.unwrap();
-    // A job names them before anyone knows whom it means.
+    // A CI job mentions the GitHub name before it's linked to the member.
     let pipeline = world.token(di, &["requests.open"]).await;
     let job = OpenBody { triggered_by: Some("github:aabel-q".into()), ..deployment() };
     requests::open(system, &pipeline, job, None).await.unwrap();
@@ -275,7 +273,7 @@ async fn erasing_a_person_ends_their_delegations() {
         let (bo, cy) = (cast.bo.member, cast.cy.member);
         let (from, to) = if is_away { (bo, cy) } else { (cy, bo) };
         world.deactivate(&cast.di, bo).await;
-        // That ended all of them. This one was left, for whatever reason.
+        // Deactivation ends all delegations, so insert one to simulate a leftover.
         let left =
             Delegation { id: DelegationId(Uuid::now_v7()), from, to, first: today, last: today, note: String::new() };
         let tx = system.store.write().await.unwrap();
@@ -335,7 +333,7 @@ async fn who_is_in_another_organization_keeps_the_login_there_and_can_join_again
 async fn events_from_before_there_were_salts_are_erased_too() {
     let (world, cast) = world_with_cast().await;
     let who = active_member(&world, &cast).await.member;
-    // What was sent and told refers to the events.
+    // By now, deliveries and notifications refer to the events.
     world.migrate_again_since("m0014_chain").await;
     let ids = async || {
         let tx = world.system.store.read().await.unwrap();
@@ -364,7 +362,8 @@ async fn after_a_change_of_keys_earlier_erasures_need_the_former_one() {
     assert!(exported(&world, &cast, &[&former, &new]).await.unwrap().erased > 0);
 }
 
-/// What a stranger's key signs in place of the words of the seventh event: that it's about Bo. With what happened.
+/// Forges an erasure of the seventh event that changes its subject to Bo. Returns the event's `happening` column and
+/// the erasure.
 async fn forgery(world: &World, cast: &Cast, stranger: &SigningKey) -> (String, Erasure) {
     let tx = world.system.store.read().await.unwrap();
     let seventh = events::Entity::find()
@@ -381,7 +380,7 @@ async fn forgery(world: &World, cast: &Cast, stranger: &SigningKey) -> (String, 
     (seventh.happening, erasure)
 }
 
-/// Puts it into the database behind the server's back.
+/// Writes the forged erasure directly to the database, bypassing the server.
 async fn forge(world: &World, happening: &str, erasure: &Erasure) {
     let forged = format!(
         "UPDATE events SET subject = 'member Bo', happening = '{happening}', salt = NULL, erased = '{}' \
@@ -391,7 +390,7 @@ async fn forge(world: &World, happening: &str, erasure: &Erasure) {
     run(&intruder(world).await, &[&forged]).await;
 }
 
-/// The first fault that a look at the whole log finds.
+/// Verifies the whole audit log and returns the first fault.
 async fn fault(world: &World, cast: &Cast) -> Option<(u64, FaultKind)> {
     let tx = world.system.store.read().await.unwrap();
     first_fault(&tx, cast.organization).await.unwrap().map(|fault| (fault.sequence, fault.kind))
@@ -406,7 +405,7 @@ async fn words_that_someone_else_replaces_are_found() {
         erasure.key = named;
         forge(&world, &happening, &erasure).await;
         let told = audit::verify(&world.system, &cast.di).await.unwrap().fault.unwrap();
-        // The first fault stands until a look at the whole log finds none.
+        // The first fault is reported until a full verification finds none.
         assert_eq!((told.sequence, told.kind), (7, FaultKind::UnknownKey), "{told}");
         assert_eq!(fault(&world, &cast).await, Some((7, found)));
     }
@@ -513,10 +512,10 @@ async fn payloads_go_after_some_months_and_their_digests_stay() {
     assert_eq!(world.told(di).await, told, "another process was faster");
 }
 
-/// Whether the files of a SQLite database have this text anywhere.
+/// Returns whether the files of a SQLite database contain the text.
 fn is_in_files(world: &World, text: &str) -> bool {
     let Some(file) = world.database.url.strip_prefix("sqlite://") else { return false };
-    // Through another process, because closing the file in this one would release SQLite's locks on it.
+    // Search in another process, because closing the file in this one would release SQLite's locks on it.
     let folder = std::path::Path::new(file).parent().unwrap();
     std::process::Command::new("grep").args(["-rqaiF", text]).arg(folder).status().unwrap().success()
 }
@@ -545,7 +544,7 @@ async fn an_erased_person_is_gone_from_jobs_tokens_results_deliveries_and_the_fi
     for _ in 0..30 {
         requests::comment(system, &zoe, request.id, "Private comment", None).await.unwrap();
     }
-    // Deliveries are put together while she is erased, too.
+    // Also build deliveries concurrently with the erasure.
     let deliver = async || {
         for _ in 0..8 {
             Webhooks.lease_due(system, &[]).await.unwrap();

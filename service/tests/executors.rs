@@ -1,4 +1,4 @@
-//! Executors: which requests come into their hands, who hands them over, and what becomes of each.
+//! Executors: which requests they get, and how executions are leased, sent, retried and completed.
 
 use crate::break_glass::hour;
 use crate::support::{Cast, World, field, no, world_with_cast};
@@ -44,7 +44,7 @@ async fn create(world: &World, cast: &Cast) -> ExecutorCreated {
     executors::create(&world.system, &cast.di, of_project(), None).await.unwrap()
 }
 
-/// A world in which the project has an executor and nothing gates it.
+/// Creates a world in which the project has an executor and no policies.
 async fn executing() -> (World, Cast, ExecutorCreated) {
     let (world, cast) = world_with_cast().await;
     let executor = create(&world, &cast).await;
@@ -78,12 +78,12 @@ async fn take(world: &World) -> Vec<OutgoingExecution> {
     take_by(&world.system).await
 }
 
-/// One round of a process.
+/// Leases the due executions, as one worker round of this server process does.
 async fn take_by(system: &System) -> Vec<OutgoingExecution> {
     Executions.lease_due(system, &[]).await.unwrap()
 }
 
-/// The one that is to be handed over now.
+/// Asserts that exactly one execution is due, and leases it.
 async fn taken(world: &World) -> OutgoingExecution {
     let mut handouts = take(world).await;
     assert_eq!(handouts.len(), 1, "{handouts:?}");
@@ -104,7 +104,7 @@ async fn settle(world: &World, handout: &OutgoingExecution, status: u16) {
     Executions.settle(&world.system, handout, &answered(&world.system, status)).await.unwrap();
 }
 
-/// The secret in the callback's address.
+/// Extracts the secret from the callback URL.
 fn secret(handout: &OutgoingExecution) -> String {
     let body: serde_json::Value = serde_json::from_str(&handout.body).unwrap();
     crate::support::secret(body["data"]["callback"]["url"].as_str().unwrap()).to_owned()
@@ -188,7 +188,7 @@ async fn nothing_is_sent_once_the_executor_was_heard() {
         let handout = taken(&world).await;
         if report_first {
             report(&world, &secret(&handout), Report::Running, "").await.unwrap();
-            // The answer of the attempt was lost, or says otherwise.
+            // The attempt's response was lost or contradicts the report.
             settle(&world, &handout, 410).await;
         } else {
             settle(&world, &handout, 204).await;
@@ -214,7 +214,7 @@ async fn what_fails_is_handed_over_again_the_same_until_it_is_acknowledged() {
     world.clock.advance(next - world.system.now());
     let second = taken(&world).await;
     assert_eq!((second.number, second.id(), &second.body), (2, first.id(), &first.body));
-    // What comes of an earlier attempt counts where it is good news.
+    // A late response to an earlier attempt counts only if it's a success.
     settle(&world, &first, 404).await;
     assert_eq!(execution(&world, &cast, request.id).await.state, S::Sent);
     settle(&world, &first, 200).await;
@@ -245,7 +245,7 @@ async fn who_never_answers_and_who_never_reports_is_told_so() {
     let silent = open(&world, &cast.el).await;
     let handout = taken(&world).await;
     world.clock.advance(TimeDelta::minutes(30));
-    // Its time is over, whether or not that is recorded.
+    // The time limit applies even before the timeout is recorded.
     spent(report(&world, &secret(&handout), Report::Running, "").await);
     assert!(take(&world).await.is_empty());
     let detail = |seen: RequestView| (seen.state, seen.claim.unwrap().detail);
@@ -362,7 +362,6 @@ async fn an_approval_that_is_lost_before_the_claim_is_waited_for_again() {
     assert_eq!(kinds[kinds.len() - 2..], [EventKind::ClaimRefused, EventKind::RequestReopened]);
 }
 
-/// The sentences of what is unread of somebody's.
 async fn news(world: &World, caller: &Caller) -> Vec<String> {
     let told = notifications::list(&world.system, caller, true, &Seek::first()).await.unwrap();
     told.items.into_iter().map(|told| told.sentence).collect()
@@ -481,7 +480,7 @@ async fn what_break_glass_lets_through_is_handed_over_too() {
     let request = open(&world, &cast.di).await;
     assert_eq!((request.state, request.gate), (StateName::Approved, Gate::Bypassed));
     assert_eq!(taken(&world).await.number, 1);
-    // What waits for its claim when the session ends is in nobody's hands.
+    // A request that is still unclaimed when the session ends isn't sent.
     let late = open(&world, &cast.di).await;
     world.clock.advance(TimeDelta::minutes(61));
     assert!(take(&world).await.is_empty());

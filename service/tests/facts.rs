@@ -1,4 +1,4 @@
-//! What a process keeps of an organization is what the database holds, whoever changed it and by whatever statement.
+//! The cached `Facts` of an organization always match the database, whichever process or SQL statement changes it.
 
 use crate::break_glass::hour;
 use crate::support::{Cast, World, world_with_cast};
@@ -24,7 +24,7 @@ use service::{
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// A column of the schema, and another value for each of its rows.
+/// A database column, with a SQL expression that changes its value.
 struct Column {
     table: String,
     name: String,
@@ -37,7 +37,6 @@ async fn texts(tx: &Tx, sql: &str) -> Vec<(String, String, String)> {
     rows.iter().map(|row| (text(row, 0), text(row, 1), text(row, 2))).collect()
 }
 
-/// Every column of every table.
 async fn columns(tx: &Tx) -> Vec<Column> {
     let sqlite = tx.get_database_backend() == DatabaseBackend::Sqlite;
     let sql = if sqlite {
@@ -60,14 +59,14 @@ async fn columns(tx: &Tx) -> Vec<Column> {
     all.into_iter().map(|(table, name, kind)| Column { other: other(&kind), table, name }).collect()
 }
 
-/// Ana is away today, and Bo approves for her.
+/// Makes Bo the delegate of Ana for today.
 async fn delegate(world: &World, cast: &Cast) {
     let today = world.system.now().date_naive();
     let body = DelegationBody { delegate: "Bo".into(), first_day: today, last_day: today, note: String::new() };
     delegations::create(&world.system, &cast.ana, body, None).await.unwrap();
 }
 
-/// An organization with something in each table that decisions read.
+/// Creates an organization with rows in every table that `Facts` is loaded from.
 async fn furnished() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let (system, di) = (&world.system, &cast.di);
@@ -108,8 +107,8 @@ async fn furnished() -> (World, Cast) {
     (world, cast)
 }
 
-/// Every change of every column, and the removal of every row, is tried on every table. What is kept is then what the
-/// same transaction reads anew.
+/// Updates every column and deletes the rows of every table, one statement at a time. After each statement, the cached
+/// snapshot must equal a fresh read in the same transaction.
 #[tokio::test]
 async fn no_statement_leaves_behind_what_is_kept() {
     let (world, cast) = furnished().await;
@@ -127,9 +126,9 @@ async fn no_statement_leaves_behind_what_is_kept() {
     let mut kept = BTreeSet::new();
     for (table, statement) in columns.iter().map(change).chain(tables.iter().map(remove)) {
         let tx = store.write().await.unwrap();
-        // Warm, as in a process that runs.
+        // Warm the cache, as in a running server.
         snapshot(&tx, cast.organization).await.unwrap();
-        // Keys and constraints forbid some of them.
+        // Keys and constraints reject some of the statements.
         if tx.execute_unprepared(&statement).await.is_err() {
             continue;
         }
@@ -172,7 +171,7 @@ async fn what_was_worked_out_about_people_lasts_until_one_of_them_changes() {
         let tx = world.system.store.read().await.unwrap();
         roster(&tx, cast.organization).await.unwrap()
     };
-    // Whether it is the same value, and not only an equal one.
+    // Compare by pointer, to detect a reloaded but equal roster.
     let same =
         |one: &Roster, other: &Roster| std::ptr::eq(one.members().next().unwrap(), other.members().next().unwrap());
     let before = people().await;
@@ -184,7 +183,7 @@ async fn what_was_worked_out_about_people_lasts_until_one_of_them_changes() {
     assert!(!same(&before, &people().await));
 }
 
-/// The same installation in another process.
+/// Creates a second `System` on the same database, as another server process would.
 async fn another(world: &World) -> System {
     let store = Store::connect(&world.database.url).await.unwrap();
     System::new(store, Arc::new(world.clock.clone()), "https://countersign.example/")
@@ -206,7 +205,7 @@ async fn what_one_process_changes_the_other_obeys_in_its_next_transaction() {
     };
     open(&world.system).await.unwrap();
     open(&other).await.unwrap();
-    // A role is taken away.
+    // Remove a role.
     let roles = |roles: &[&str]| {
         let org_roles = Some(roles.iter().map(|role| (*role).to_owned()).collect());
         MemberBody { org_roles, ..MemberBody::default() }
@@ -215,10 +214,10 @@ async fn what_one_process_changes_the_other_obeys_in_its_next_transaction() {
     assert!(matches!(open(&world.system).await, Err(Error::Forbidden(_))));
     directory::members::update(&world.system, &cast.di, cast.el.member, roles(&["member"]), None).await.unwrap();
     open(&other).await.unwrap();
-    // A resource is gone.
+    // Delete a resource.
     directory::environments::delete(&world.system, &cast.di, cast.staging).await.unwrap();
     assert!(matches!(open(&other).await, Err(Error::Invalid(_) | Error::Refused(Refusal::Violations(_)))));
-    // A member is out.
+    // Deactivate a member.
     world.deactivate(&cast.di, cast.el.member).await;
     assert!(matches!(open(&other).await, Err(Error::Unauthenticated)));
 }

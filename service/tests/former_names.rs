@@ -1,4 +1,4 @@
-//! Names that pass from one resource to another: they lead no pipeline out of a policy whose changes are protected.
+//! Reusing a resource's former name must not let a pipeline escape a policy that is protected from changes.
 
 use crate::support::{Cast, World, no, world_with_cast};
 use chrono::TimeDelta;
@@ -9,8 +9,8 @@ use serde_json::json;
 use service::directory::{clusters, environments, projects};
 use service::{Error, bindings, policies};
 
-/// Binds a policy of this scope there. One for the organization applies to what counts as production. It protects changes
-/// of policies, or deployments alone.
+/// Creates and binds a policy with this scope, and returns its id. An organization policy applies only to production.
+/// The policy covers all actions if `protects_changes` is set, and otherwise only deployments.
 async fn gate(world: &World, cast: &Cast, scope: &str, guards: bool) -> String {
     let mut body = json!({ "name": "Gate", "scope": scope });
     if !guards {
@@ -32,7 +32,7 @@ async fn gate(world: &World, cast: &Cast, scope: &str, guards: bool) -> String {
     policy
 }
 
-/// Changes by the owner.
+/// Creates and renames resources as the organization's owner.
 struct Owner<'a>(&'a World, &'a Cast);
 
 impl Owner<'_> {
@@ -92,7 +92,7 @@ enum Way {
     ClusterThatCountsAsNothing,
 }
 
-/// Goes a way to its last step, which is the one that can be refused.
+/// Runs a scenario and returns the result of its last step, which reuses the name.
 async fn go(way: Way, world: &World, cast: &Cast) -> Result<(), Error> {
     let owner = Owner(world, cast);
     match way {

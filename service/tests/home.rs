@@ -1,4 +1,4 @@
-//! What the first page shows.
+//! The setup checklist and the list of failed or expired requests on the home page.
 
 use crate::break_glass::scene;
 use crate::support::world;

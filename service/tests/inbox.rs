@@ -1,4 +1,4 @@
-//! The inbox: what waits for whom, in three orders, on pages that stay put; and what finds a request.
+//! The inbox: which requests wait for which member, sort orders, stable pagination and filters.
 
 use crate::break_glass::{hour, pending, scene};
 use crate::support::{Cast, World, field, world_with_cast};
@@ -21,7 +21,7 @@ use service::store::{Store, facts};
 use service::{Caller, bindings, break_glass, delegations, policies};
 use uuid::Uuid;
 
-/// Throws that are the same in every run.
+/// A seeded random number generator, so that every run is the same.
 struct Dice(u64);
 
 impl Dice {
@@ -38,7 +38,7 @@ impl Dice {
         of.iter().filter(|_| self.below(3) == 0).map(|name| (*name).to_owned()).collect()
     }
 
-    /// A policy that protects deliveries and what is done to clusters.
+    /// Generates a policy with random approvers for deployments and cluster operations.
     fn policy(&mut self, name: &str) -> PolicyBody {
         let approvers = ApproversBody {
             users: self.some(&["Ana", "El"]),
@@ -75,7 +75,7 @@ async fn open(world: &World, caller: &Caller, action: &str, environment: &str, r
     requests::open(&world.system, caller, body, None).await.unwrap().request
 }
 
-/// The same from a pipeline with an API token, which someone started.
+/// Opens a production request with an API token, as a pipeline that `starter` triggered.
 async fn from_pipeline(world: &World, token: &Caller, who: &Caller, action: &str) -> RequestView {
     let target = TargetBody { project: Some("api".into()), environment: Some("production".into()), cluster: None };
     let triggered_by = Some(who.member.to_string());
@@ -85,11 +85,11 @@ async fn from_pipeline(world: &World, token: &Caller, who: &Caller, action: &str
 
 async fn review(world: &World, caller: &Caller, request: &RequestView, verdict: Verdict) {
     let body = ReviewBody::new(verdict, "");
-    // Not everybody is eligible.
+    // Ignore the error, because the caller can be ineligible.
     let _ = requests::review(&world.system, caller, request.id, body).await;
 }
 
-/// The whole of a list, read in pages of so many.
+/// Loads all matching requests, in pages of `limit`.
 async fn all(world: &World, caller: &Caller, filter: &Filter, limit: u64) -> Vec<RequestView> {
     let mut seek = Seek { after: None, limit: Some(limit) };
     let mut all = Vec::new();
@@ -107,8 +107,8 @@ fn numbers(found: &[RequestView]) -> Vec<u64> {
     found.iter().map(|request| request.number).collect()
 }
 
-/// Policies in several versions, some only observed; requests under them, some from pipelines, some reviewed, also by
-/// delegates, some gated anew, one past its deadline; and a team that changed since.
+/// Creates a random world with versioned policies, some in observe mode, and with delegations. Some of its requests
+/// come from pipelines, some are reviewed or re-evaluated, and one is past its deadline.
 async fn random(seed: u64) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let mut dice = Dice(seed);
@@ -135,7 +135,7 @@ async fn random(seed: u64) -> (World, Cast) {
     let pipeline = world.token(&cast.di, &["requests.open"]).await;
     for number in 0..18 {
         if seed % 4 < 2 {
-            // What the process keeps is then brought up to date with each step, and otherwise read at the end.
+            // Counting updates the cache after each step. With the other seeds, it's loaded once at the end.
             requests::counts(&world.system, &cast.ana).await.unwrap();
         }
         world.clock.advance(chrono::TimeDelta::hours(2));
@@ -153,14 +153,14 @@ async fn random(seed: u64) -> (World, Cast) {
             let body =
                 VersionBody { base_version: None, policy: dice.policy(name), reason: String::new(), confirm: None };
             policies::save(&world.system, &cast.di, policy, &body).await.unwrap();
-            // Nothing newer may be frozen on it.
+            // Ignore the error, because the request might already use the newest policy versions.
             let _ = requests::reevaluate(&world.system, &cast.di, opened[dice.below(opened.len())].id).await;
         }
     }
     (world, cast)
 }
 
-/// The numbers of the requests that need a member, as the core says.
+/// Returns the numbers of the requests that need the caller's review, according to `Request::needs`.
 async fn needing(world: &World, cast: &Cast, caller: &Caller, order: Order) -> Vec<u64> {
     let tx = world.system.store.read().await.unwrap();
     let roster = facts::roster(&tx, cast.organization).await.unwrap();
@@ -197,7 +197,7 @@ async fn what_waits_for_a_member_is_what_the_core_says_of_each_request() {
                 assert_eq!(counted.waiting_for_me, needing.len() as u64);
                 let filter = Filter { needs_me: Some(true), order, ..Filter::default() };
                 assert_eq!(numbers(&all(&world, caller, &filter, 3).await), needing, "{} {seed}", caller.name);
-                // The same with a filter that only the database knows, and everything else that is pending.
+                // Repeat with a filter that forces a database query, then check the remaining pending requests.
                 let filter = Filter { project: Some("api".into()), ..filter };
                 assert_eq!(numbers(&all(&world, caller, &filter, 3).await), needing, "{} {seed}", caller.name);
                 let pending = every.iter().filter(|one| one.state == StateName::Pending).map(|one| one.number);
@@ -235,7 +235,7 @@ async fn pages_stay_put_while_requests_come_and_are_decided() {
             loop {
                 let page = requests::list(&world.system, &cast.ana, &filter, &seek).await.unwrap();
                 read.extend(numbers(&page.items));
-                // In some orders the new ones stand behind, and there is no end of them.
+                // Limit the new requests. Some orders put them last, so paging would never end.
                 for action in ["command.execute", "cluster.scale"].into_iter().filter(|_| read.len() < 12) {
                     open(&world, &cast.cy, action, "production", "").await;
                 }
@@ -258,7 +258,7 @@ async fn pages_stay_put_while_requests_come_and_are_decided() {
     }
 }
 
-/// Requests that wait for Ana, the oldest first.
+/// Opens one request per action that needs Ana's approval, and returns them oldest first.
 async fn waiting_for_ana(actions: &[&str]) -> (World, Cast, Vec<RequestView>) {
     let (world, cast) = world_with_cast().await;
     let ana = ApproversBody { users: vec!["Ana".into()], teams: Vec::new(), org_roles: Vec::new() };
@@ -279,7 +279,7 @@ async fn a_page_is_full_though_a_newer_request_came_while_it_was_read() {
     let tx = world.system.store.read().await.unwrap();
     let roster = facts::roster(&tx, cast.organization).await.unwrap();
     open(&world, &cast.el, "command.execute", "production", "").await;
-    // Another reader has seen it, and so the process knows of it.
+    // Another reader loads the new request into the process's cache.
     assert_eq!(requests::counts(&world.system, &cast.ana).await.unwrap().waiting_for_me, 3);
     let approvable = Approvable::by(&tx, cast.organization, cast.ana.member, &roster).await.unwrap();
     let criteria = Criteria { states: States::Pending, can_approve: Some((true, approvable)), ..Criteria::default() };
@@ -363,8 +363,8 @@ async fn emergencies_come_first_in_any_order_and_on_one_page_alone() {
     assert_eq!(numbers(&all(world, &cast.cy, &every, 2).await), expected, "it is decided");
 }
 
-/// A change of policies that touches staging and production, waits, and is aimed at neither alone; and a
-/// deployment to each.
+/// Creates a pending policy change that affects both staging and production without targeting either, plus one request
+/// for each environment. Also returns the policy that protects changes.
 async fn touching() -> (World, Cast, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let guard = PolicyBody {
@@ -392,7 +392,7 @@ async fn a_place_finds_what_is_aimed_at_it_and_what_touches_it() {
     let found = async |filter: Filter| numbers(&all(&world, &cast.ana, &filter, 1).await);
     let text = |text: &str| Some(text.to_owned());
     let none = Filter::default;
-    // #1 bound the guard and #2 waits to bind the gate, #3 goes to staging, #4 to production on eu-1.
+    // #1 bound "Guard", #2 waits to bind "Gate", #3 targets staging, and #4 targets production on eu-1.
     for (filter, expected) in [
         (Filter { environment: text("staging"), ..none() }, vec![3, 2, 1]),
         (Filter { environment: text("Production"), ..none() }, vec![4, 2, 1]),
@@ -425,7 +425,7 @@ type FoundBy = (
     Vec<(Uuid, String, String, i32)>,
 );
 
-/// Everything that requests are found by.
+/// Loads all rows and columns that the request filters use.
 async fn found_by(store: &Store) -> FoundBy {
     let tx = store.read().await.unwrap();
     let mut places = request_places::Entity::find().all(&*tx).await.unwrap();

@@ -1,5 +1,4 @@
-//! The inbox is read along indexes: neither database reads a whole table for a page, however long the
-//! history.
+//! Query plans of the inbox: loading a page never scans a whole table, however many requests there are.
 
 use crate::history::History;
 use crate::support::{Cast, World, world_with_cast};
@@ -20,7 +19,7 @@ use service::store::superseding::select_older;
 use service::store::{Store, Tx, facts, insights};
 use uuid::Uuid;
 
-/// 10,000 requests, of which 500 are pending.
+/// Creates 10,000 requests, of which 500 are pending.
 async fn busy() -> (World, Cast, Policy) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap().id;
@@ -46,7 +45,7 @@ async fn busy() -> (World, Cast, Policy) {
     (world, cast, frozen)
 }
 
-/// How the database would answer a statement, line by line.
+/// Returns the lines of a statement's query plan.
 pub async fn plan(tx: &Tx, statement: Statement) -> Vec<String> {
     let (explain, column) = match tx.get_database_backend() {
         DatabaseBackend::Postgres => ("EXPLAIN", 0),
@@ -110,7 +109,7 @@ async fn no_page_of_the_inbox_scans_a_table_and_no_tab_sorts() {
             let seen = plan(&tx, backend.build(&select(&Part { after, ..part }))).await;
             assert!(!scans(&seen), "the next page of {criteria:?} by {}: {seen:#?}", order.word());
         }
-        // Emergencies, which come first.
+        // The query for break-glass requests, which are listed first.
         let few = search::select_few(cast.organization, &criteria, &[Uuid::now_v7(), Uuid::now_v7()], noon());
         let seen = plan(&tx, few.build(tx.get_database_backend())).await;
         assert!(
@@ -133,7 +132,7 @@ async fn expired_requests_are_read_along_their_state() {
     let select =
         search::select(cast.organization, &expired, &Part { order: Order::Newest, after: None, limit: 51 }, noon());
     let seen = plan(&tx, tx.get_database_backend().build(&select)).await;
-    // PostgreSQL goes by its statistics.
+    // PostgreSQL picks the index from its statistics.
     let by_state =
         seen.iter().any(|line| line.contains("state=?")) || tx.get_database_backend() == DatabaseBackend::Postgres;
     assert!(by_state && !scans(&seen), "{seen:#?}");
@@ -165,7 +164,7 @@ async fn upkeep_looks_at_what_is_pending_alone() {
 async fn a_search_reads_only_the_requests_that_it_does_not_know() {
     let (world, cast, _) = busy().await;
     let tx = world.system.store.read().await.unwrap();
-    // The history is numbered from 1,000.
+    // Request numbers start at 1,000.
     let newer = search_index::select(cast.organization, 10_900).build(tx.get_database_backend());
     let seen = plan(&tx, newer).await;
     assert!(!scans(&seen), "{seen:#?}");
@@ -174,7 +173,8 @@ async fn a_search_reads_only_the_requests_that_it_does_not_know() {
 #[tokio::test]
 async fn a_rare_text_finds_what_the_database_would_on_every_page() {
     let (world, cast, _) = busy().await;
-    // The history is numbered from 1,000 to 10,999. With the second counter, all up to 10,130 are too old for memory.
+    // Request numbers run from 1,000 to 10,999. With the second counter, those up to 10,130 are too old for the
+    // in-memory index.
     for counter in [10_999, 110_130] {
         let tx = world.system.store.write().await.unwrap();
         tx.execute_unprepared(&format!("UPDATE organizations SET request_sequence = {counter}")).await.unwrap();
@@ -183,7 +183,7 @@ async fn a_rare_text_finds_what_the_database_would_on_every_page() {
             tx.execute_unprepared(&format!("UPDATE requests SET reason = '{reason}' WHERE {which}")).await.unwrap();
         }
         tx.commit().await.unwrap();
-        // Another process, which has read no texts yet.
+        // Simulate another process, whose search index is still empty.
         let store = Store::connect(&world.database.url).await.unwrap();
         let tx = store.read().await.unwrap();
         let text = Some(Text { part: "rare".into(), number: Some(10_501), ..Text::default() });
@@ -229,7 +229,7 @@ async fn a_rare_text_is_looked_up_in_memory_which_follows_the_database() {
     change(&[&rare(10_999), "UPDATE organizations SET request_sequence = 10999"]).await;
     assert_eq!(found(&store.read().await.unwrap()).await, [10_999]);
 
-    // Only an erasure changes a reason. Without one, memory keeps the old text of 5,000, so the database isn't asked.
+    // Only an erasure changes a reason. Without one, the index keeps the old text of request 5,000 and doesn't find it.
     change(&[&rare(5_000)]).await;
     let before_erasure = store.read().await.unwrap();
     assert_eq!(found(&before_erasure).await, [10_999]);
@@ -253,7 +253,7 @@ async fn a_policy_that_never_applied_is_found_without_the_history() {
 async fn requests_that_belong_together_are_found_without_the_history() {
     let (world, Cast { organization, .. }, _) = busy().await;
     let tx = world.system.store.write().await.unwrap();
-    // A target with a long history, for which nothing is pending.
+    // Simulate a target with many finished requests and no pending ones.
     tx.execute_unprepared("UPDATE requests SET aim = 'release.deploy' WHERE deadline IS NULL").await.unwrap();
     if tx.get_database_backend() == DatabaseBackend::Postgres {
         tx.execute_unprepared("ANALYZE requests").await.unwrap();

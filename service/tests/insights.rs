@@ -1,4 +1,4 @@
-//! Insights: waits counted from events, once each, whoever counts and whenever.
+//! Insights: wait times are aggregated from events, and each request counts exactly once.
 
 use crate::break_glass::scene;
 use crate::inbox_plans::{plan, scans, sorts};
@@ -21,7 +21,7 @@ use service::store::insights::{Place, Which, expired_part, pair_part, select_req
 use service::{Caller, bindings, policies, requests};
 use uuid::Uuid;
 
-/// A world in which production needs one approval.
+/// Creates a world in which production needs one approval.
 async fn gated() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
@@ -43,7 +43,7 @@ async fn open(world: &World, caller: &Caller) -> RequestId {
     requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }
 
-/// Opens a request, and lets somebody decide about it after so many minutes.
+/// Opens a request and reviews it `minutes` later.
 async fn decided(world: &World, by: &Caller, reviewer: &Caller, verdict: Verdict, minutes: i64) {
     let id = open(world, by).await;
     world.clock.advance(TimeDelta::minutes(minutes));
@@ -193,7 +193,7 @@ async fn expired_requests_and_pairs_are_listed_for_their_days_also_after_an_upgr
     assert_eq!((listed(pair, None, None).await.len(), listed(pair, first, None).await.len()), (1, 2));
     assert!(listed(Part::Pair { requester: bo, approver: ana }, first, None).await.is_empty());
 
-    // An earlier release counted the same requests without these rows.
+    // Simulate an earlier release, which counted the same requests without these rows.
     let before = month(&world, &cast.di).await;
     let tx = world.system.store.write().await.unwrap();
     let added = insight_requests::Column::PartId.is_in([expired_part(), pair_part(ana, bo)]);
@@ -209,7 +209,7 @@ async fn expired_requests_and_pairs_are_listed_for_their_days_also_after_an_upgr
 #[tokio::test]
 async fn each_age_lists_exactly_the_requests_that_it_counts() {
     let (world, cast) = gated().await;
-    // They end up exactly 4 hours, exactly 1 hour, and 59 minutes old.
+    // The requests end up exactly 4 hours, exactly 1 hour, and 59 minutes old.
     let mut ids = Vec::new();
     for minutes in [180, 1, 59] {
         ids.push(open(&world, &cast.el).await);

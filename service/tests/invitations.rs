@@ -1,4 +1,4 @@
-//! Joining by a one-time address.
+//! Joining an organization through a one-time invitation link.
 
 use crate::support::{PASSWORD, field, no, secret, world_with_cast};
 use chrono::TimeDelta;

@@ -1,4 +1,4 @@
-//! Labels of environments and clusters: kept, told, and guarded like their names.
+//! Labels of environments and clusters: saving, inheritance, audit events, and protection against escaping a policy.
 
 use crate::support::{Cast, World, field, no, world_with_cast};
 use governance::labels::Labels;
@@ -14,7 +14,7 @@ fn labels(all: &[(&str, &str)]) -> Labels {
     all.iter().map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect()
 }
 
-/// Production on its cluster, with these labels.
+/// Builds an update that sets these labels on production and keeps it on its cluster.
 fn production(all: &[(&str, &str)]) -> EnvironmentBody {
     EnvironmentBody {
         name: "production".into(),
@@ -24,7 +24,7 @@ fn production(all: &[(&str, &str)]) -> EnvironmentBody {
     }
 }
 
-/// The cluster as it is, with these labels.
+/// Builds an update that changes only the labels of the cluster `eu-1`.
 fn eu_1(all: &[(&str, &str)]) -> ClusterBody {
     ClusterBody {
         slug: "eu-1".into(),
@@ -35,7 +35,7 @@ fn eu_1(all: &[(&str, &str)]) -> ClusterBody {
     }
 }
 
-/// Binds a policy to the organization that asks for one approval for every action on what is critical.
+/// Binds an organization-wide policy that requires one approval for any action on resources labeled `tier: critical`.
 async fn critical(world: &World, cast: &Cast) {
     let body =
         json!({ "name": "Critical", "scope": "organization", "conditions": { "labels": { "tier": "critical" } } });
@@ -128,7 +128,7 @@ async fn nothing_guarded_leaves_a_policy_through_its_labels() {
     let own = EnvironmentBody { labels: Some(labels(&[("tier", "critical")])), ..moved.clone() };
     environments::update(system, di, cast.production, own.clone()).await.unwrap();
 
-    // Nor by being made anew.
+    // Deleting and recreating the resource doesn't escape the policy either.
     environments::delete(system, di, cast.production).await.unwrap();
     let anew = |body: EnvironmentBody| EnvironmentBody { project: "api".into(), ..body };
     assert_eq!(

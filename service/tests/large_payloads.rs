@@ -1,4 +1,4 @@
-//! Which requests take much memory to read.
+//! Detecting requests with large payloads, which need a lot of memory to load.
 
 use crate::support::world_with_cast;
 use governance::ids::RequestId;

@@ -1,4 +1,4 @@
-//! Following what happens, also across processes.
+//! Live updates, within one server process and across processes.
 
 use crate::break_glass::hour;
 use crate::support::{Cast, World, world_with_cast};
@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// Longer than anything that is told takes, shorter than the test's patience.
+/// Long enough for any pushed update to arrive.
 const SOON: Duration = Duration::from_secs(5);
 
 pub async fn gate(world: &World, cast: &Cast) {
@@ -37,7 +37,7 @@ fn approval() -> ReviewBody {
     ReviewBody::new(Verdict::Approve, "")
 }
 
-/// What a follower is told next.
+/// Waits for the subscription's next update.
 async fn told(follow: &mut Follow) -> LiveNews {
     timeout(SOON, async {
         loop {
@@ -47,7 +47,7 @@ async fn told(follow: &mut Follow) -> LiveNews {
         }
     })
     .await
-    .expect("it is told in time")
+    .expect("timed out waiting for a live update")
 }
 
 fn kinds(news: &LiveNews) -> Vec<EventKind> {
@@ -134,15 +134,15 @@ async fn a_look_now_and_then_makes_up_for_what_was_not_told() {
     let mut follow = Follow::since(world.system.clone(), cast.ana.clone(), None).await.unwrap();
     told(&mut follow).await;
     deploy(&other, &cast.el).await;
-    // Nobody relays here, so only the look after the patience finds it.
-    let found = follow.next(Duration::from_millis(100)).await.unwrap().expect("it is found");
+    // No relay is running, so only the poll after the timeout finds the event.
+    let found = follow.next(Duration::from_millis(100)).await.unwrap().expect("the poll should find the event");
     assert_eq!(kinds(&found), [EventKind::RequestOpened]);
 }
 
 #[tokio::test]
 async fn on_postgresql_other_processes_are_heard_at_once() {
     if std::env::var("TEST_DATABASE_URL").is_err() {
-        // One process serves a SQLite database, and the relay has nothing to do.
+        // Only one process serves a SQLite database, so the relay has nothing to do.
         let (world, _) = world_with_cast().await;
         assert!(timeout(Duration::from_millis(50), live::relay(&world.system)).await.is_err());
         return;
@@ -154,7 +154,7 @@ async fn on_postgresql_other_processes_are_heard_at_once() {
         [world.system.clone(), other.clone()].map(|system| tokio::spawn(async move { live::relay(&system).await }));
     let mut follow = Follow::since(world.system.clone(), cast.ana.clone(), None).await.unwrap();
     told(&mut follow).await;
-    // Each test's relay needs a moment to listen; until then the slow look would find it, too late for this test.
+    // Give the relays time to start listening. Otherwise only the poll would find the event, too late for this test.
     tokio::time::sleep(Duration::from_millis(500)).await;
     deploy(&other, &cast.el).await;
     assert_eq!(kinds(&told(&mut follow).await), [EventKind::RequestOpened]);
@@ -163,7 +163,7 @@ async fn on_postgresql_other_processes_are_heard_at_once() {
     }
 }
 
-/// A second server process on the same database.
+/// Creates a second `System` on the same database, as another server process would.
 pub async fn another_process(world: &World) -> System {
     let store = Store::connect(&world.database.url).await.unwrap();
     System::new(store, Arc::new(SetClock::at(world.system.now())), "https://countersign.example/")

@@ -1,4 +1,4 @@
-//! An owner alone, in the evening, with a gate for off-hours: nobody is locked out unawares.
+//! A sole owner can't lock themselves out by accident with an off-hours policy.
 
 use crate::support::{World, world};
 use chrono::TimeDelta;
@@ -8,7 +8,7 @@ use governance::wire::policies::{BindBody, Gated, PolicyView, VersionBody};
 use service::policies::ChangeReason;
 use service::{Caller, Error, bindings, break_glass, policies};
 
-/// Di alone, on a Wednesday at 20:00 in Istanbul.
+/// Creates a world with Di as the only member, on a Wednesday at 20:00 in Istanbul.
 async fn evening() -> (World, Caller) {
     let world = world().await;
     let (_, di) = world.set_up().await;
@@ -16,16 +16,16 @@ async fn evening() -> (World, Caller) {
     (world, di)
 }
 
-/// The example for off-hours.
 fn example() -> PolicyBody {
     presets().into_iter().find(|preset| preset.key == "off-hours-change-gate").unwrap().body
 }
 
-/// The same as it was before it left anything out.
+/// Returns the off-hours preset without its excepted actions, so that it covers every action.
 fn everything() -> PolicyBody {
     PolicyBody { except_actions: Vec::new(), ..example() }
 }
 
+/// Creates the policy, and returns it with a body that binds it to the organization.
 async fn created(world: &World, owner: &Caller, body: &PolicyBody) -> (PolicyView, BindBody) {
     let policy = policies::create(&world.system, owner, body, None).await.unwrap();
     let bind = BindBody { policy: policy.id.to_string(), organization: Some(true), ..BindBody::default() };
@@ -50,7 +50,7 @@ async fn a_gate_that_would_lock_the_owner_in_is_bound_only_when_that_is_confirme
     let pipeline = world.token(&di, &["policies.manage"]).await;
     for caller in [&di, &pipeline] {
         let Err(Error::Unconfirmed(stuck)) = bindings::bind(system, caller, &bind, "", None).await else {
-            panic!("expected to be asked");
+            panic!("expected a confirmation prompt");
         };
         let says = &stuck.policies[0].reasons[0];
         assert!(says.contains("until Thu 8 Jan 09:00 (Europe/Istanbul)"), "{says}");
@@ -71,7 +71,7 @@ async fn a_version_that_would_lock_the_owner_in_is_saved_only_when_that_is_confi
     let mut version =
         VersionBody { base_version: None, policy: everything(), reason: "Gate all".into(), confirm: None };
     let asked = policies::save(&world.system, &di, policy.id, &version).await;
-    let Err(Error::Unconfirmed(stuck)) = asked else { panic!("expected to be asked, got {asked:?}") };
+    let Err(Error::Unconfirmed(stuck)) = asked else { panic!("expected a confirmation prompt, got {asked:?}") };
     version.confirm = Some(stuck.digest());
     let saved = policies::save(&world.system, &di, policy.id, &version).await.unwrap();
     assert_eq!(saved.policy.version, 2);

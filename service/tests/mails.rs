@@ -1,4 +1,4 @@
-//! Email: who is mailed what, when, and what becomes of it.
+//! Email notifications: recipients, content, timing, retries and failures.
 
 use crate::break_glass::hour;
 use crate::support::mails::{lease_mails, settle_mail};
@@ -28,7 +28,7 @@ use std::sync::Arc;
 
 const FROM: &str = "Countersign <countersign@example.com>";
 
-/// A world that sends mail, in which one approval of anybody gates production.
+/// Creates a world that sends mail, and in which production requires one approval by anyone.
 async fn mailing() -> (World, Cast) {
     mailing_by(PolicyBody { name: "Light".into(), quorum: one_approval(), ..production_gate_body() }).await
 }
@@ -37,7 +37,7 @@ fn one_approval() -> QuorumBody {
     QuorumBody { min_approvals: 1, ..QuorumBody::default() }
 }
 
-/// A world that sends mail, in which this policy gates production.
+/// Creates a world that sends mail, with this policy bound to production.
 async fn mailing_by(policy: PolicyBody) -> (World, Cast) {
     let (mut world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();
@@ -72,7 +72,7 @@ async fn break_the_glass(world: &World, caller: &Caller) {
     break_glass::start(&world.system, caller, &hour(), None).await.unwrap();
 }
 
-/// What is due, after mail had time to settle.
+/// Advances the clock past the batching delay, and leases the mails that are due.
 async fn due(world: &World) -> Vec<OutgoingMail> {
     world.clock.advance(TimeDelta::seconds(30));
     lease_mails(&world.system).await.unwrap()
@@ -84,21 +84,20 @@ async fn settle(world: &World, parcels: &[OutgoingMail], outcome: &Outcome) {
     }
 }
 
-/// Sends what is due. Gives to whom and what happened, by name.
+/// Marks the due mails as sent, and returns their [`mail_summaries`].
 async fn sent(world: &World) -> Vec<String> {
     let parcels = due(world).await;
     settle(world, &parcels, &Outcome::Sent).await;
     told(&parcels)
 }
 
-/// To whom letters go and with what they begin, by name.
+/// Returns "recipient: first line" for each mail, sorted by recipient.
 fn told(parcels: &[OutgoingMail]) -> Vec<String> {
     let mut told: Vec<_> = parcels.iter().map(|parcel| format!("{}: {}", parcel.to_name, begins(parcel))).collect();
     told.sort();
     told
 }
 
-/// What happened, by the first line of the text.
 fn begins(parcel: &OutgoingMail) -> &str {
     parcel.letter.text.lines().next().unwrap()
 }
@@ -213,7 +212,7 @@ async fn each_member_is_mailed_what_they_want() {
     prefer(&world, &cast.ana, |wanted| wanted.email.retain(|kind| *kind != NotificationKind::Waiting)).await;
     prefer(&world, &cast.bo, |wanted| wanted.kinds.clear()).await;
     let id = open(&world, &cast.el).await;
-    // It was put on its way already: what is wanted when it is due counts.
+    // The mail is already queued, but preferences are checked again when it's due.
     prefer(&world, &cast.cy, |wanted| wanted.email.clear()).await;
     assert_eq!(sent(&world).await, waits(2)[3..]);
     requests::comment(&world.system, &cast.ana, id, "Why now?", None).await.unwrap();
@@ -245,7 +244,7 @@ async fn more_than_five_at_once_are_one_digest() {
 #[tokio::test]
 async fn quiet_hours_hold_mail_back_but_not_break_glass() {
     let (world, cast) = mailing().await;
-    // Noon of the test is within.
+    // The test clock starts at noon, inside these quiet hours.
     let quiet = QuietHoursBody { from: 9, to: 15, timezone: "UTC".into() };
     for caller in [&cast.di, &cast.ana] {
         prefer(&world, caller, |wanted| wanted.quiet_hours = Some(quiet.clone())).await;
@@ -274,7 +273,7 @@ async fn an_alert_is_mailed_whatever_is_wanted_and_whether_it_was_read_or_not() 
     .await;
     break_the_glass(&world, &cast.di).await;
     let parcels = lease_mails(&world.system).await.unwrap();
-    let alert = parcels.iter().find(|parcel| parcel.letter.subject.starts_with("Break-glass")).expect("at once");
+    let alert = parcels.iter().find(|parcel| parcel.letter.subject.starts_with("Break-glass")).expect("the alert should be due immediately");
     assert_eq!((alert.to_name.as_str(), &alert.letter.unsubscribe), ("Di", &None));
 }
 
@@ -296,7 +295,7 @@ async fn several_processes_share_the_work_and_send_nothing_twice() {
     ids.sort_unstable();
     ids.dedup();
     assert_eq!(ids.len(), 12);
-    // A process that died gives back what it took.
+    // Leases expire, so the mails of a crashed process become due again.
     assert!(due(&world).await.is_empty());
     world.clock.advance(TimeDelta::minutes(11));
     assert_eq!(due(&world).await.len(), 12);
@@ -381,7 +380,7 @@ async fn quiet_hours_that_cannot_be_are_refused() {
     assert_eq!(preferences(&world.system, &cast.ana).await.unwrap(), NotificationPreferences::default());
 }
 
-/// Changes rows behind the service's back.
+/// Runs a SQL statement directly, bypassing the service.
 async fn tamper(world: &World, statement: &str) {
     let tx = world.system.store.write().await.unwrap();
     tx.execute_unprepared(statement).await.unwrap();
@@ -443,7 +442,7 @@ async fn a_round_takes_no_more_than_is_sent_before_others_may_take_it() {
     for _ in 0..5 {
         open(&world, &cast.el).await;
     }
-    // A letter to a fifth member, El.
+    // Queue a mail for a fifth member, El.
     let decided = open(&world, &cast.el).await;
     approve(&world, &cast.di, decided).await;
     world.clock.advance(TimeDelta::seconds(30));
@@ -577,7 +576,7 @@ async fn what_comes_within_seconds_of_each_other_goes_out_together() {
     world.clock.advance(TimeDelta::seconds(1));
     assert_eq!(take().await, ["8 requests need your approval (7 superseded)"]);
 
-    // They keep coming: after two minutes those go out that are older than 20 seconds.
+    // If requests keep coming, mails older than 20 seconds are sent after two minutes.
     let mut told = Vec::new();
     for _ in 0..13 {
         open(&world, &cast.el).await;

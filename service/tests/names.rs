@@ -1,4 +1,4 @@
-//! Names are the same however they are typed, and resources have other names besides.
+//! Name matching, which ignores case and Unicode normalization, and resource aliases.
 
 use crate::insights::month;
 use crate::support::{Cast, World, field, no, world_with_cast};
@@ -24,6 +24,7 @@ fn environment(name: &str, aliases: Option<&[&str]>) -> EnvironmentBody {
     EnvironmentBody { project: "API".into(), name: name.into(), aliases, ..EnvironmentBody::default() }
 }
 
+/// Opens a deployment and returns the name of the target that it resolved to.
 async fn open(world: &World, caller: &Caller, project: &str, environment: &str) -> Result<String, Error> {
     let target = TargetBody { project: Some(project.into()), environment: Some(environment.into()), cluster: None };
     let body = OpenBody { action: "release.deploy".into(), target, reason: "Fix".into(), ..OpenBody::default() };
@@ -55,7 +56,7 @@ async fn nothing_takes_a_name_that_another_one_has_in_another_spelling() {
     assert_eq!(field(refused, "name"), "is the name of another environment of this project");
 }
 
-/// Two environments with one name, as earlier versions let them be created.
+/// Creates two environments with equivalent names, which earlier releases allowed.
 async fn twins(world: &World, cast: &Cast) -> (EnvironmentView, EnvironmentId) {
     let one = environments::create(&world.system, &cast.di, environment(COMPOSED, None), None).await.unwrap();
     let id = EnvironmentId(Uuid::from_u128(7));

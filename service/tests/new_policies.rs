@@ -9,7 +9,7 @@ use governance::wire::policies::{Gated, PlaceBody, VersionBody};
 use service::policies::{ChangeReason, NewPolicy, create_bound};
 use service::{Caller, Error, Idempotency, directory, policies};
 
-/// "Two people, one from SRE", for everything named production.
+/// Builds a "two people, one from SRE" policy for every environment named production.
 fn protected() -> NewPolicy {
     let preset = presets().into_iter().find(|preset| preset.key == "production-deploy-gate").unwrap();
     let mut body = PolicyBody { scope: "organization".into(), ..preset.body };
@@ -80,7 +80,7 @@ async fn a_policy_that_would_lock_its_owner_out_is_created_once_that_is_confirme
     let mut locking = NewPolicy { body: PolicyBody { except_actions: Vec::new(), ..protected().body }, ..protected() };
     locking.body.conditions.environments.clear();
     let asked = create_bound(&world.system, &di, &locking, "", None).await;
-    let Err(Error::Unconfirmed(stuck)) = asked else { panic!("expected to be asked, got {asked:?}") };
+    let Err(Error::Unconfirmed(stuck)) = asked else { panic!("expected a confirmation prompt, got {asked:?}") };
     let why = ChangeReason::new("On purpose", Some(stuck.digest()));
     let (policy, gated) = create_bound(&world.system, &di, &locking, why, None).await.unwrap();
     assert!(matches!(gated, Some(Gated::Done { .. })), "{gated:?}");

@@ -1,4 +1,4 @@
-//! What members are told of requests, through the verbs.
+//! In-app notifications about requests.
 
 use crate::support::{Cast, World, field, world_with_cast};
 use chrono::TimeDelta;
@@ -19,7 +19,7 @@ use service::notifications::{bell, late, list, mark_read, open_request, preferen
 use service::page::Seek;
 use service::{Caller, Error, bindings, policies, requests};
 
-/// A world in which a policy gates production.
+/// Creates a world with this policy bound to production.
 async fn gated(policy: PolicyBody) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &policy, None).await.unwrap();
@@ -29,13 +29,13 @@ async fn gated(policy: PolicyBody) -> (World, Cast) {
     (world, cast)
 }
 
-/// One approval of anybody who may review.
+/// Builds a policy that requires one approval by any reviewer.
 fn light() -> PolicyBody {
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     PolicyBody { name: "Light".into(), quorum, ..production_gate_body() }
 }
 
-/// One approval out of SRE.
+/// Builds a policy that requires one approval from the SRE team.
 fn of_sre() -> PolicyBody {
     let quorum = QuorumBody { min_approvals: 1, required_team_ids: vec!["SRE".into()], ..QuorumBody::default() };
     let approvers = governance::policy::draft::ApproversBody { teams: vec!["SRE".into()], ..Default::default() };
@@ -64,7 +64,7 @@ async fn all(world: &World, caller: &Caller) -> Vec<NotificationView> {
     list(&world.system, caller, false, &Seek::first()).await.unwrap().items
 }
 
-/// What somebody is told, the newest first: kind, sentence, whether it is unread.
+/// Returns the caller's notifications, newest first, as (kind, sentence, is unread).
 async fn told(world: &World, caller: &Caller) -> Vec<(NotificationKind, String, bool)> {
     let told = all(world, caller).await.into_iter();
     told.map(|told| (told.kind, told.sentence, told.read_at.is_none())).collect()
@@ -116,7 +116,7 @@ async fn where_a_request_waits_for_very_many_they_are_notified_soon_after() {
     let last = world.join(&cast.di, "zoe@example.com", &["member"]).await;
     let id = open(&world, &cast.el).await;
     assert_eq!(told(&world, &last).await, []);
-    // That people joined is not what they are told.
+    // Process the new members first, so that their joining doesn't cause the notification.
     upkeep(&world).await;
     assert_eq!(late::run(system).await.unwrap(), 1);
     for caller in [&cast.ana, &last] {
@@ -129,7 +129,7 @@ async fn where_a_request_waits_for_very_many_they_are_notified_soon_after() {
     assert_eq!(late::run(system).await.unwrap(), 1);
     assert_eq!(told(&world, &last).await, [known(Waiting, "Approved by Bo. No action needed")]);
 
-    // What is decided before they were notified is no news.
+    // A request that is decided before the background job runs doesn't notify anyone.
     let id = open(&world, &cast.el).await;
     approve(&world, &cast.bo, id).await;
     late::run(system).await.unwrap();
@@ -230,10 +230,10 @@ async fn a_lost_approval_is_told_and_the_request_waits_again() {
     approve(&world, &cast.bo, id).await;
     assert_eq!(told(&world, &cast.ana).await, [known(Waiting, "Approved by Bo. No action needed")]);
     let body = MemberBody { teams: Some(vec!["platform".into()]), ..MemberBody::default() };
-    // Ana alone is left of SRE then, and could not finish what she asks for herself.
+    // This needs confirmation: Ana would be the only SRE, and no one could approve her own requests.
     let impact = match members::update(system, &cast.di, cast.bo.member, body.clone(), None).await {
         Err(Error::Unconfirmed(impact)) => impact,
-        other => panic!("expected to be asked, got {other:?}"),
+        other => panic!("expected a confirmation prompt, got {other:?}"),
     };
     members::update(system, &cast.di, cast.bo.member, body, Some(impact.digest())).await.unwrap();
     let digest = requests::show(system, &cast.el, id).await.unwrap().payload.digest;
@@ -307,7 +307,7 @@ async fn many_requests_are_gone_through_in_several_rounds() {
     let ids = [&cast.ana, &cast.bo, &cast.cy].map(|caller| caller.member.to_string());
     let body = TeamBody { name: "SRE".into(), members: ids.to_vec() };
     teams::update(&world.system, &cast.di, cast.sre, body, None).await.unwrap();
-    // The first sweep, after those who joined, may still be under way.
+    // The first sweep, triggered when the members joined, can still be in progress.
     for _ in 0..5 {
         upkeep(&world).await;
     }

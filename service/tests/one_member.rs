@@ -1,5 +1,5 @@
-//! A property: whatever the order of invitations, links, logins, address changes and SCIM calls, a provider's user is at most
-//! one active member of an organization.
+//! Property test: after any sequence of invitations, account links, logins, email changes and SCIM calls, an identity
+//! provider's user maps to at most one active member of an organization.
 
 use crate::support::{Cast, PASSWORD, World, secret, world_with_cast};
 use chrono::TimeDelta;
@@ -28,7 +28,7 @@ const OKTA: &str = "https://acme.okta.example";
 const PEOPLE: u64 = 60;
 const STEPS: usize = 24;
 
-/// One thing that happens to a person. A number is one of their three addresses.
+/// A random operation on a person. Each `usize` is an index into their three email addresses.
 #[derive(Clone, Copy, Debug)]
 enum Step {
     Invite(usize),
@@ -68,14 +68,14 @@ impl Step {
     }
 }
 
-/// A user of the provider, and what the provider has told Countersign about them.
+/// A user of the identity provider, with the data that the provider has sent to Countersign.
 struct Person<'a> {
     system: &'a System,
     cast: &'a Cast,
     client: &'a Client,
     subject: String,
     addresses: [String; 3],
-    /// Their address at the provider.
+    /// The index of the user's current address at the provider.
     current: usize,
     invitations: [String; 3],
     user: Option<Uuid>,
@@ -138,7 +138,7 @@ impl Person<'_> {
     }
 
     async fn log_in(&mut self, invitation: Option<String>) -> Result<(), Error> {
-        // The provider names the address of a known account even if the login is then refused.
+        // For a known account, the provider's address is recorded even if the login is refused.
         let is_known =
             store::providers::by_subject(&self.system.store.read().await?, OKTA, &self.subject).await?.is_some();
         if is_known && invitation.is_none() {
@@ -149,7 +149,7 @@ impl Person<'_> {
         Ok(())
     }
 
-    /// Opens the link that an email to the new address has.
+    /// Changes the login's email address by creating and opening a verification link.
     async fn change_address(&self, login: LoginId, to: usize) -> Result<(), Error> {
         let (now, secret) = (self.system.now(), Uuid::now_v7().to_string());
         let email = Some(self.addresses[to].clone());
@@ -170,14 +170,15 @@ impl Person<'_> {
             None => users::create(self.system, self.client, &user).await?,
         };
         self.user = Some(saved.id);
-        // A deactivation can keep the addresses from before.
+        // A deactivation can keep the previous addresses.
         if saved.attributes.emails == user.emails {
             self.pushed = pushed;
         }
         Ok(())
     }
 
-    /// Returns the members of the user's linked account, and those of their SCIM user: each one's own, and those with its addresses.
+    /// Returns two sets of members, one for the linked account and one for the SCIM user. Each set has the directly
+    /// linked member and the members with a matching address.
     async fn members(&self, tx: &Tx, roster: &Roster) -> [BTreeSet<MemberId>; 2] {
         let organization = self.cast.organization;
         let with = |addresses: &[usize]| -> BTreeSet<MemberId> {
@@ -190,14 +191,15 @@ impl Person<'_> {
         let connection = connections::find(tx, organization, OKTA).await.unwrap().unwrap().id;
         let users = store::scim::users::find(tx, connection, Lookup::Name(&self.subject)).await.unwrap();
         of_user.extend(users.iter().filter_map(|user| user.member));
-        // No one can tell that an account and a user belong together until they share a member or an address.
+        // Countersign can't know that an account and a SCIM user are the same person until they share a member or an
+        // address.
         if !of_account.is_disjoint(&of_user) || self.last_login.is_some_and(|at| self.pushed.contains(&at)) {
             of_user.extend(&of_account);
         }
         [of_account, of_user]
     }
 
-    /// Counts the active ones among each of [`Self::members`].
+    /// Counts the active members in each set from [`Self::matching_members`].
     async fn count_active(&self) -> [usize; 2] {
         let tx = self.system.store.read().await.unwrap();
         let roster = facts::roster(&tx, self.cast.organization).await.unwrap();

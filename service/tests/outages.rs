@@ -1,5 +1,5 @@
-//! Full disks, and a database that goes away: nothing that was acknowledged is lost, and all heals by itself. What a failover
-//! loses all the same is forgotten.
+//! Full disks and database outages: acknowledged writes are never lost, and the server recovers without a restart. If a
+//! failover does lose data, the caches drop it too.
 
 use crate::audit_chain::work::{intruder, run};
 use crate::live::{another_process, deploy, gate};
@@ -21,7 +21,7 @@ async fn add_team(world: &World, cast: &Cast, name: &str) -> Result<(), Error> {
     directory::teams::create(&world.system, &cast.di, body, None).await.map(drop)
 }
 
-/// Lets the SQLite database have so many pages. SQLite keeps that for each connection, so all of them are told.
+/// Limits the SQLite database to `pages` pages. The limit is per connection, so this sets it on the whole pool.
 async fn allow_pages(store: &Store, pages: u32) {
     let mut all = Vec::new();
     for _ in 0..16 {
@@ -34,13 +34,13 @@ async fn allow_pages(store: &Store, pages: u32) {
 
 const MANY: u32 = 1 << 30;
 
-/// A statement that takes so many bytes.
+/// Builds an `INSERT` of a row with `size` bytes of data.
 fn insert(id: &str, size: u32) -> String {
     let row = format!("'{id}', zeroblob({size}), '1970-01-01', '1970-01-01'");
     format!("INSERT INTO web_sessions (id, data, created_at, expires_at) VALUES ({row})")
 }
 
-/// Takes the room that is left within the pages.
+/// Fills the free space in the database's existing pages.
 async fn fill(store: &Store, round: usize) {
     let mut number = 0;
     for size in [100_000, 10_000, 1_000] {
@@ -59,14 +59,14 @@ async fn fill(store: &Store, round: usize) {
 #[tokio::test]
 async fn what_is_answered_after_a_full_disk_is_on_disk() {
     let (world, cast) = world_with_cast().await;
-    // PostgreSQL ends no transaction behind the driver's back.
+    // Only SQLite can roll back a transaction without the driver noticing.
     if !world.database.url.starts_with("sqlite") {
         return;
     }
     let store = &world.system.store;
     let mut kept = Vec::new();
     for round in 0..3 {
-        // No more pages than there are.
+        // SQLite raises a limit of 1 to the current size, so the database can't grow.
         allow_pages(store, 1).await;
         fill(store, round).await;
         let mut refused = 0;
@@ -80,7 +80,7 @@ async fn what_is_answered_after_a_full_disk_is_on_disk() {
             if refused == 3 {
                 break;
             }
-            // What reads meanwhile must not find itself in a transaction that nobody ends.
+            // A read in between must not end up in an abandoned transaction.
             directory::teams::list(&world.system, &cast.di).await.unwrap();
             if refused > 0 {
                 allow_pages(store, 1).await;
@@ -98,7 +98,7 @@ async fn what_is_answered_after_a_full_disk_is_on_disk() {
             kept.push(name);
         }
     }
-    // What another process sees is what lasts.
+    // Check durability through a separate connection pool.
     let other = Store::connect(&world.database.url).await.unwrap();
     let seen = other.read().await.unwrap();
     for name in &kept {
@@ -116,17 +116,17 @@ async fn a_writer_whose_work_goes_with_that_of_another_is_told_why() {
     }
     let store = Store::connect(&database.url).await.unwrap();
     let small = store.write().await.unwrap();
-    // No more pages than there are.
+    // SQLite raises a limit of 1 to the current size, so the database can't grow.
     small.execute_unprepared("PRAGMA max_page_count = 1").await.unwrap();
     small.execute_unprepared(&insert("small", 100)).await.unwrap();
-    // Both share a transaction, and a full disk ends all of it.
+    // Both writers share a transaction, and a full disk rolls back all of it.
     let large = async {
         let tx = store.write().await.unwrap();
         tx.execute_unprepared(&insert("large", 1_000_000)).await.map_err(Error::from).map(drop)
     };
     let (small, large) = tokio::join!(small.commit(), large);
     assert!(matches!(large, Err(Error::Unavailable(Outage::Full))), "{large:?}");
-    // Which outage it is said to be depends on what the whole process met last.
+    // The reported kind of outage is the last one that the process saw, so it can vary.
     assert!(matches!(small, Err(Error::Unavailable(_))), "{small:?}");
 }
 
@@ -150,7 +150,7 @@ async fn looking_for_room_undoes_nothing_that_found_some() {
     room.unwrap();
 }
 
-/// Passes connections on to the database until it is dropped.
+/// A TCP proxy that forwards connections to the database until it's dropped.
 struct Wire {
     url: String,
     passing: JoinSet<()>,
@@ -229,7 +229,7 @@ async fn requests_that_a_failover_lost_are_not_counted_or_found_any_more() {
         run(&intruder, &lose.each_ref().map(String::as_str)).await;
         world.clock.advance(chrono::TimeDelta::minutes(1));
     };
-    // Another process opens as many requests as were lost, fewer or more. They get the same numbers.
+    // Another process opens fewer, as many or more requests than were lost. The new requests reuse the lost numbers.
     for opened in 0..3 {
         deploy(&world.system, &cast.el).await;
         assert_eq!(requests::counts(&world.system, &cast.el).await.unwrap().mine, 2);

@@ -1,4 +1,4 @@
-//! Actions that an organization defines itself, in everything that decides and tells.
+//! Custom actions, which an organization defines itself, in requests, policies, policy files and reports.
 
 use crate::break_glass::{active, hour};
 use crate::support::{Cast, World, field, no, world_with_cast};
@@ -24,7 +24,7 @@ use service::requests::gated;
 use service::{Caller, Error, actions, bindings, break_glass, executors, policies, replay, requests, store, webhooks};
 use std::time::Duration;
 
-/// The action that most tests define, with its defaults.
+/// Builds the custom action that most tests use, with default settings.
 fn terraform() -> ActionBody {
     ActionBody { key: "terraform.apply".into(), ..ActionBody::default() }
 }
@@ -33,14 +33,13 @@ fn key() -> CustomKey {
     "terraform.apply".parse().unwrap()
 }
 
-/// A world whose organization has the action.
 async fn defined(body: ActionBody) -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     actions::create(&world.system, &cast.di, &body).await.unwrap();
     (world, cast)
 }
 
-/// One approval by anybody, for these actions, or for all of them.
+/// Builds a policy that requires one approval by anyone for these actions. An empty list covers all actions.
 fn light(actions: &[&str]) -> PolicyBody {
     PolicyBody {
         name: "Gate".into(),
@@ -50,7 +49,6 @@ fn light(actions: &[&str]) -> PolicyBody {
     }
 }
 
-/// Binds a policy to production.
 async fn protect(world: &World, cast: &Cast, body: &PolicyBody) {
     let policy = policies::create(&world.system, &cast.di, body, None).await.unwrap().id.to_string();
     let bind = BindBody { policy, environment: Some("api/production".into()), ..BindBody::default() };
@@ -91,7 +89,7 @@ async fn an_action_is_defined_once_changed_archived_and_restored() {
     let riskier = ActionBody { risk: "critical".into(), ..terraform() };
     assert_eq!(field(actions::create(system, di, &riskier).await, "key"), "another action has this key");
 
-    // The key may be left out, since the address has it.
+    // The body can omit the key, because the URL has it.
     let change = ActionBody { key: String::new(), ..riskier.clone() };
     assert_eq!(actions::change(system, di, key(), &change).await.unwrap().risk, Risk::Critical);
     assert_eq!(actions::change(system, di, key(), &riskier).await.unwrap().risk, Risk::Critical);
@@ -149,7 +147,7 @@ async fn a_request_names_an_action_that_is_there() {
     let wrong = try_to_open(&world, &cast.el, at_cluster).await;
     assert_eq!(field(wrong, "target.project"), "Terraform Apply needs a project and an environment");
 
-    // What is open goes on after the action is archived.
+    // Open requests continue after the action is archived.
     let before = open(&world, &cast.el, "production").await;
     assert_eq!((before.gate, before.action_name.as_str()), (Gate::Pending, "Terraform Apply"));
     actions::archive(&world.system, &cast.di, key()).await.unwrap();
@@ -199,7 +197,7 @@ async fn a_payload_is_checked_again_where_the_schema_changed_meanwhile() {
     let tx = world.system.store.write().await.unwrap();
     store::organizations::lock(&tx, cast.organization).await.unwrap();
     let change = async {
-        // Time for the first check.
+        // Give the first validation time to finish.
         tokio::time::sleep(Duration::from_millis(200)).await;
         let other = requiring("workspace").check().unwrap();
         store::actions::update(&tx, cast.organization, &other).await.unwrap();
@@ -351,7 +349,7 @@ async fn webhooks_hear_of_changes_of_actions() {
     assert_eq!(kinds, [EventKind::ActionArchived, EventKind::ActionCreated]);
 }
 
-/// A file that protects the action in production.
+/// Builds a policy file that defines these actions and requires approval for `terraform.apply` in production.
 fn file(actions: Vec<ActionBody>) -> PolicyFile {
     let binding =
         BindingEntry { policy: "Gate".into(), environment: Some("api/production".into()), ..BindingEntry::default() };
@@ -370,7 +368,8 @@ async fn a_file_defines_an_action_and_protects_it_in_one_run() {
     assert_eq!(open(&world, &cast.el, "production").await.gate, Gate::Pending);
     assert_eq!(files::export(system, di).await.unwrap().actions, file.actions);
 
-    // Without their key, actions stay; with it, those that are missing are archived, once that is wanted.
+    // A file without the `actions` key leaves actions alone. With the key, omitted actions are archived, which requires
+    // `prune`.
     let nothing = PolicyFile { actions: None, ..PolicyFile::default() };
     apply(&nothing, true).await.unwrap();
     assert!(!actions::show(system, di, key().as_str().parse().unwrap()).await.unwrap().archived);
@@ -394,7 +393,7 @@ async fn actions_of_a_file_wait_with_its_policies_for_approval() {
     file.bindings.extend(self::file(Vec::new()).bindings);
     let Ok(Gated::Pending { request, .. }) = files::apply(system, di, &file, &ApplyOptions::default(), None).await
     else {
-        panic!("it needs approval");
+        panic!("expected a pending request");
     };
     assert!(matches!(actions::archive(system, di, key()).await, Err(Error::NotFound("action"))));
     let detail = requests::detail(system, &cast.ana, request).await.unwrap();

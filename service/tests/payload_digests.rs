@@ -1,4 +1,4 @@
-//! Digests of JSON payloads with numbers that a double would round.
+//! Digests of JSON payloads with numbers that an `f64` can't represent exactly.
 
 use crate::support::{World, world_with_cast};
 use governance::ids::RequestId;
@@ -9,12 +9,12 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use service::store::entities::requests::{Column, Entity};
 use service::{Caller, Error, requests};
 
-/// A payload with an id that a double rounds to 900719925474099300.
+/// Builds a JSON payload with this id. The tests use ids that an `f64` rounds to 900719925474099300.
 pub fn payload(id: u64) -> PayloadBody {
     PayloadBody { json: Some(format!("{{\"id\":{id}}}").parse().unwrap()), ..PayloadBody::default() }
 }
 
-/// Gives a request the digest that earlier releases gave it.
+/// Replaces a request's digest with the one that earlier releases computed from rounded numbers, and returns it.
 pub async fn as_opened_earlier(world: &World, caller: &Caller, id: RequestId) -> Digest {
     let stored: Payload = requests::payload(&world.system, caller, id).await.unwrap().1.unwrap();
     let rounded = stored.rounded_digest().unwrap();

@@ -1,4 +1,4 @@
-//! Changes of policies that wait for approval are seen by everyone until they are decided.
+//! Every member can see the policy changes that are waiting for approval.
 
 use crate::support::{Cast, World, world_with_cast};
 use governance::ids::TemplateId;
@@ -22,7 +22,7 @@ fn at_production(policy: TemplateId) -> BindBody {
     BindBody { policy: policy.to_string(), environment: Some("api/production".into()), ..BindBody::default() }
 }
 
-/// Changes of what protects production need an approval.
+/// Creates a world in which policy changes on production require approval.
 async fn guarded() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let guard = light("Guard", &["environment.policy_update"]);

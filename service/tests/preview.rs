@@ -1,4 +1,4 @@
-//! What the policy editor's preview is drawn from, and the check before it.
+//! The policy editor's validation and preview, and the data that the preview uses.
 
 use crate::support::{field, world_with_cast};
 use governance::preview::Draft;

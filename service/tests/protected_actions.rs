@@ -1,4 +1,4 @@
-//! Actions that an organization defines itself: which policies protect them, and what the log tells of them.
+//! Custom actions: the policies that protect them, and their audit events.
 
 use crate::support::{no, world_with_cast};
 use governance::action::{Action, ActionBody};
@@ -45,7 +45,7 @@ async fn the_log_tells_in_words_what_became_of_an_action() {
         "you need the permission policies.manage for that"
     );
     let Action::Custom(key) = actions::create(system, di, &terraform()).await.unwrap().key else {
-        panic!("it is one of the organization's own");
+        panic!("expected a custom action");
     };
     actions::archive(system, di, key).await.unwrap();
     actions::restore(system, di, key).await.unwrap();

@@ -1,4 +1,4 @@
-//! What happens at the same time: one winner, one transition, nothing lost, no internal error.
+//! Concurrent operations: each race has one winner and one state transition, with no lost update or internal error.
 
 use crate::support::{Cast, World, world_with_cast};
 use futures::future::join_all;
@@ -28,7 +28,7 @@ fn review(verdict: Verdict) -> ReviewBody {
     ReviewBody::new(verdict, "")
 }
 
-/// A world where production needs this many approvals by anyone, and as many reviewers.
+/// Creates a world in which production needs `approvals` approvals by anyone, and adds `reviewers` new members.
 async fn needing(approvals: i64, reviewers: usize) -> (World, Cast, Vec<Caller>) {
     let (world, cast) = world_with_cast().await;
     let mut body: PolicyBody = production_gate_body();

@@ -1,4 +1,4 @@
-//! Requests that wait long: who is told again, and which team is told, through the verbs and the upkeep.
+//! Reminders and escalations for requests that stay pending.
 
 use crate::support::{Cast, World, world_with_cast};
 use chrono::TimeDelta;
@@ -22,7 +22,7 @@ use service::store::{Store, reminders};
 use service::{Caller, Error, System, bindings, policies, requests};
 use std::sync::Arc;
 
-/// One approval out of SRE; a reminder after 4 hours, and security is told after 24.
+/// Builds a policy that needs one SRE approval, reminds after 4 hours, and escalates to security after 24.
 fn sre() -> PolicyBody {
     let reminders = RemindersBody {
         remind_after_hours: Some(4),
@@ -64,20 +64,19 @@ async fn approve(world: &World, caller: &Caller, id: RequestId) -> RequestView {
     requests::review(&world.system, caller, id, body).await.unwrap()
 }
 
-/// So many hours later, after the upkeep.
 async fn after(world: &World, hours: i64) {
     world.clock.advance(TimeDelta::hours(hours));
     requests::upkeep::run(&world.system).await.unwrap();
 }
 
-/// How often these two were told of a request.
+/// Returns the number of (reminder, escalation) events of a request.
 async fn events(world: &World, cast: &Cast, id: RequestId) -> (usize, usize) {
     let timeline = requests::detail(&world.system, &cast.di, id).await.unwrap().timeline;
     let count = |kind| timeline.iter().filter(|event| event.kind == Some(kind)).count();
     (count(EventKind::RequestReminded), count(EventKind::RequestEscalated))
 }
 
-/// What somebody is told, the newest first: kind, sentence, whether it is unread.
+/// Returns the caller's notifications, newest first, as (kind, sentence, is unread).
 async fn told(world: &World, caller: &Caller) -> Vec<(NotificationKind, String, bool)> {
     let told = list(&world.system, caller, false, &Seek::first()).await.unwrap().items.into_iter();
     told.map(|told| (told.kind, told.sentence, told.read_at.is_none())).collect()
@@ -165,7 +164,7 @@ async fn a_request_that_cannot_be_read_keeps_no_other_from_being_told_of() {
                   WHERE number = (SELECT MIN(number) FROM requests WHERE next_reminder_at IS NOT NULL)";
     tx.execute_unprepared(broken).await.unwrap();
     tx.commit().await.unwrap();
-    // What else upkeep does may fail at the broken one.
+    // Other upkeep steps can fail on the corrupt request.
     drop(requests::upkeep::run(&world.system).await);
     assert_eq!(events(&world, &cast, good).await, (1, 0));
     let tx = world.system.store.read().await.unwrap();

@@ -1,4 +1,4 @@
-//! A replay reads only the events that it needs: those of a few kinds, from the start of its period.
+//! Query plans of policy replays, which read only events of a few kinds from the start of their period.
 
 use crate::audit_plans::plan;
 use crate::history::History;
@@ -23,7 +23,7 @@ use uuid::Uuid;
 async fn sqlite_reads_events_by_kind_and_sorts_nothing() {
     let (world, cast) = world_with_cast().await;
     let tx = world.system.store.read().await.unwrap();
-    // SQLite has no statistics, so it plans the same for a short log as for a long one.
+    // SQLite has no statistics, so its plan is the same for a short log as for a long one.
     if tx.get_database_backend() != DatabaseBackend::Sqlite {
         return;
     }
@@ -83,7 +83,7 @@ async fn the_latest_decisions_of_both_kinds_count_even_after_the_clock_jumped_ba
     let tx = store.read().await.unwrap();
     let period = Period::find(&tx, cast.organization, since).await.unwrap();
     let found = pace(&tx, period).await.unwrap().unwrap();
-    // The latest 1,000 decisions are about 500 requests, and the first decision on each counts.
+    // The latest 1,000 decisions belong to 500 requests, and only the first decision of each request counts.
     assert_eq!((found.decisions, found.p90), (500, TimeDelta::hours(1)));
     let empty = Period::find(&tx, cast.organization, noon() + TimeDelta::days(1)).await.unwrap();
     assert_eq!(pace(&tx, empty).await.unwrap(), None);

@@ -1,4 +1,4 @@
-//! The life of a request through the verbs.
+//! The lifecycle of a request: opening, reviewing, claiming and reporting.
 
 use crate::support::{Cast, World, field, no, world_with_cast};
 use chrono::TimeDelta;
@@ -49,7 +49,7 @@ fn right_digest() -> ClaimBody {
     ClaimBody::of(Digest::of(PAYLOAD))
 }
 
-/// A world in which a quorum of two teams gates production.
+/// Creates a world in which production requires approval from two teams.
 async fn gated() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     bind(&world, &cast.di, production_gate_body(), "api/production").await;
@@ -372,7 +372,7 @@ async fn a_claim_whose_answer_was_lost_is_given_again_to_who_has_the_key() {
     assert!(matches!(early, Error::Refused(Refusal::NotApproved(_))), "{early:?}");
     requests::review(system, &cast.ana, id, approve()).await.unwrap();
     requests::review(system, &cast.bo, id, approve()).await.unwrap();
-    let first = claim(&cast.el, right_digest()).await.expect("a refusal is not remembered");
+    let first = claim(&cast.el, right_digest()).await.expect("the earlier refusal shouldn't be replayed");
     assert_eq!(claim(&cast.el, right_digest()).await.unwrap(), first);
     let other = ClaimBody::of(Digest::of("image: evil"));
     assert!(matches!(claim(&cast.el, other).await, Err(Error::Conflict(_))), "a key stands for one body");
@@ -544,7 +544,7 @@ async fn lists_find_by_every_filter_and_go_on_where_they_ended() {
         let page = requests::list(system, caller, &filter, &Seek::default()).await.unwrap();
         page.items.iter().map(|view| view.number).collect::<Vec<_>>()
     };
-    // The first request is the binding of the policy.
+    // Request 1 bound the policy.
     assert_eq!(list(&cast.ana, Filter::default()).await, [6, 5, 4, 3, 2, 1]);
     assert_eq!(list(&cast.ana, Filter { status: Some(Status::Pending), ..Filter::default() }).await, [6, 5, 4, 3]);
     assert_eq!(list(&cast.ana, Filter { status: Some(Status::Decided), ..Filter::default() }).await, [2, 1]);

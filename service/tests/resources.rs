@@ -1,4 +1,4 @@
-//! Projects, environments and clusters, and the changes that could lead out of a policy.
+//! Projects, environments and clusters, including changes that could move them out of a policy's reach.
 
 use crate::support::{Cast, World, field, no, world_with_cast};
 use governance::ids::{ClusterId, EnvironmentId, ProjectId};
@@ -23,7 +23,7 @@ fn cluster(slug: &str, label: Option<&str>) -> ClusterBody {
     ClusterBody { slug: slug.into(), name: "A cluster".into(), environment, ..ClusterBody::default() }
 }
 
-/// Somebody who may manage resources and not policies.
+/// Adds a member who can manage resources but not policies.
 async fn operator(world: &World, cast: &Cast) -> Caller {
     let role = OrgRoleBody { name: "operator".into(), permissions: vec!["resources.manage".into()] };
     org_roles::create(&world.system, &cast.di, role, None).await.unwrap();
@@ -159,7 +159,7 @@ async fn unbind_all(world: &World, cast: &Cast) {
     for binding in bindings::list(&world.system, &cast.di, &bindings::Filter::default()).await.unwrap() {
         let gated = bindings::unbind(&world.system, &cast.di, binding.id, "").await.unwrap();
         if let Gated::Pending { request, .. } = gated {
-            // What gates the environment gates its own end.
+            // The policy covers every action, so unbinding it needs approval too.
             let body = ReviewBody::new(Verdict::Approve, "");
             requests::review(&world.system, &cast.ana, request, body).await.unwrap();
         }
@@ -173,7 +173,7 @@ enum At {
     Environment(EnvironmentId),
 }
 
-/// Binds a new policy that asks for one approval.
+/// Creates and binds a policy that requires one approval.
 async fn bind(world: &World, cast: &Cast, scope: &str, at: At) {
     let body = serde_json::json!({ "name": format!("at {scope}"), "scope": scope, "quorum": { "minApprovals": 1 } });
     let body = serde_json::from_value(body).unwrap();

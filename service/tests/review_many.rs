@@ -1,4 +1,4 @@
-//! One decision for several requests.
+//! Bulk reviews, which apply one decision to several requests.
 
 use crate::payload_digests::{as_opened_earlier, payload};
 use crate::support::{Cast, World, field, no, world_with_cast};
@@ -15,7 +15,7 @@ use service::{Caller, Error, bindings, policies};
 
 const PAYLOAD: &str = "image: api:1.4.2";
 
-/// One approval by anyone is enough, for every action in both environments.
+/// Creates a world in which every action in production and staging needs one approval by anyone.
 async fn gated() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let gate = production_gate_body();
@@ -110,7 +110,7 @@ async fn one_that_is_refused_leaves_the_others() {
     assert!(matches!(results[1], Err(Error::Refused(Refusal::NotEligible))), "{:?}", results[1]);
     assert!(matches!(results[2], Err(Error::Refused(Refusal::RequestNotFound))), "{:?}", results[2]);
     assert_eq!(results[3].as_ref().unwrap().state, StateName::Approved);
-    // Which one is meant is asked for each alone.
+    // Approving a superseded request needs its own confirmation.
     assert!(
         matches!(results[4], Err(Error::Refused(Refusal::Superseded { id, .. })) if id == first),
         "{:?}",

@@ -1,4 +1,4 @@
-//! A right that is revoked while a call waits for its turn.
+//! Revoking a member's access while their calls are waiting for the organization's lock.
 
 use crate::support::world_with_cast;
 use governance::action::ActionBody;
@@ -23,7 +23,7 @@ async fn a_call_that_waited_behind_a_revocation_is_refused() {
     let project = ProjectBody { slug: "late".into(), name: "Late".into(), aliases: None };
     let action = ActionBody { key: "late.action".into(), ..ActionBody::default() };
 
-    // Both databases hand the lock on in the order in which calls asked for it.
+    // Both databases grant the lock in the order in which it was requested.
     let holder = system.store.write().await.unwrap();
     organizations::lock(&holder, cast.organization).await.unwrap();
     let release = async {

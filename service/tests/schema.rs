@@ -1,4 +1,4 @@
-//! What the schema itself holds, whatever the code above it believes.
+//! Migrations, and the guarantees that the database schema enforces by itself.
 
 use crate::support::database::Database;
 use crate::support::world_with_cast;
@@ -79,7 +79,7 @@ async fn a_migration_that_fails_leaves_nothing_behind() {
     let database = Database::empty().await;
     let url = database.url.as_str();
     let connection = sea_orm::Database::connect(url).await.unwrap();
-    // What one of the last migrations creates is there already.
+    // Make a late migration fail by creating its table first.
     connection.execute_unprepared("CREATE TABLE request_reminders (id INTEGER)").await.unwrap();
     migration::up(url).await.unwrap_err();
     for table in ["organizations", "seaql_migrations"] {
@@ -121,7 +121,7 @@ async fn every_column_is_copied_to_another_database() {
     let rows = tx.query_all_raw(Statement::from_string(backend, sql)).await.unwrap();
     let text = |row: &sea_orm::QueryResult, at: usize| row.try_get_by_index::<String>(at).unwrap();
     let there = rows.iter().map(|row| (text(row, 0), text(row, 1)));
-    // The target has its own list of migrations.
+    // The target database keeps its own list of migrations.
     let there: BTreeSet<_> = there.filter(|(table, _)| table != "seaql_migrations").collect();
     let mut copied = BTreeSet::new();
     for (table, columns) in copy::tables() {
@@ -144,11 +144,11 @@ async fn what_refers_to_an_event_is_found_by_an_index() {
     let tx = store.read().await.unwrap();
     let rows = tx.query_all_raw(Statement::from_string(DatabaseBackend::Sqlite, sql)).await.unwrap();
     let slow: Vec<String> = rows.iter().map(|row| row.try_get_by_index(0).unwrap()).collect();
-    // It has few rows.
+    // This table has few rows, so it needs no index.
     assert_eq!(slow, ["late_notifications"]);
 }
 
-/// Three processes start at `url`, and all of them find it up to date.
+/// Migrates the database from three simulated processes at once, and asserts that each finds it up to date.
 async fn start_together(url: &str) {
     let start = async || {
         migration::up(url).await.unwrap();

@@ -1,4 +1,4 @@
-//! Finding requests by text, the same on both databases.
+//! Text search, which must give the same results on SQLite and PostgreSQL.
 
 use crate::support::world_with_cast;
 use governance::Place;
@@ -58,7 +58,7 @@ async fn anything_is_found_by_its_number_or_a_few_words() {
         found.requests.into_iter().map(|request| request.number).collect::<Vec<_>>()
     };
     assert_eq!(numbers("webhook retry").await, [first]);
-    // What came since is read, too, and the newest stands first.
+    // Requests opened since the last search are found too, newest first.
     let second = open("production", "More retries for webhooks").await;
     assert_eq!(numbers("webhooks").await, [second, first]);
     assert_eq!(numbers("api production").await, [second]);

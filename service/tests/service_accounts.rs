@@ -1,4 +1,4 @@
-//! Service accounts, the jobs of pipelines, and who counts as the requester of what they ask for.
+//! Service accounts, pipeline jobs, and which member counts as the requester of a job's request.
 
 use crate::support::{Cast, World, field, no, world_with_cast};
 use chrono::TimeDelta;
@@ -39,7 +39,7 @@ fn approve() -> ReviewBody {
     ReviewBody::new(Verdict::Approve, "")
 }
 
-/// A world in which one approval gates production.
+/// Creates a world in which production requires one approval.
 async fn gated() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let body = PolicyBody { quorum: QuorumBody::default(), ..production_gate_body() };
@@ -50,7 +50,7 @@ async fn gated() -> (World, Cast) {
     (world, cast)
 }
 
-/// A service account and what the bearer of its API token acts as.
+/// Creates a service account with an API token, and returns the token's `Caller`.
 async fn account(world: &World, by: &Caller) -> Caller {
     let account = service_accounts::create(&world.system, by, body("Deployments", &SCOPES), None).await.unwrap();
     let token = AccountTokenBody { name: "runner".into(), expires_in_days: None };
@@ -195,7 +195,7 @@ fn pipeline(repository: &str, branch: Option<&str>) -> TrustedPipelineBody {
     }
 }
 
-/// What GitHub says of a job on the branch `main`.
+/// Builds the claims of a GitHub ID token for a job on the `main` branch.
 fn claims(id_token: &str) -> JobClaims {
     JobClaims {
         iss: "https://token.actions.githubusercontent.com".into(),
@@ -207,7 +207,7 @@ fn claims(id_token: &str) -> JobClaims {
     }
 }
 
-/// A service account that trusts a pipeline, and what a job gets that presents an ID token of ten minutes.
+/// Creates a service account that trusts a pipeline, and signs in a job with an ID token that is valid for ten minutes.
 async fn trusted(world: &World, cast: &Cast) -> (governance::ids::MemberId, PipelineSession) {
     let system = &world.system;
     let account = service_accounts::create(system, &cast.di, body("Deployments", &SCOPES), None).await.unwrap();
@@ -296,7 +296,7 @@ async fn only_trusted_jobs_get_a_token_and_only_as_long_as_they_are_trusted() {
     let issuer = JobClaims { iss: "https://gitlab.example.com".into(), ..claims("second") };
     assert!(matches!(sign_in(issuer).await, Err(Error::IdToken(_))));
 
-    // Two service accounts trust it, so the job has to say which.
+    // Two service accounts trust the job, so it must name one.
     let other = service_accounts::create(system, &cast.di, body("Previews", &SCOPES), None).await.unwrap();
     service_accounts::trust(system, &cast.di, other.id.into(), pipeline("acme/shop", None), None).await.unwrap();
     let says = "is required: several service accounts trust this job. Name one";
@@ -305,7 +305,7 @@ async fn only_trusted_jobs_get_a_token_and_only_as_long_as_they_are_trusted() {
     let named = job::sign_in(system, &claims("second"), until, previews).await.unwrap();
     assert_eq!(named.service_account.name, "Previews");
 
-    // Whoever no longer trusts the pipeline ends what its jobs have, too.
+    // Revoking the trust also ends the sessions of the pipeline's jobs.
     let token = service_accounts::show(system, &cast.di, id).await.unwrap().tokens.remove(0);
     tokens::revoke(system, &cast.di, token.id.into()).await.unwrap();
     assert!(matches!(tokens::authenticate(system, &session.token).await, Err(Error::Unauthenticated)));

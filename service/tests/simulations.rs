@@ -1,4 +1,4 @@
-//! Simulations and replays: what they tell, and that they write nothing.
+//! Simulations and replays, which report their results without writing anything.
 
 use crate::history::History;
 use crate::support::{Cast, World, field, no, world_with_cast};
@@ -18,7 +18,7 @@ use sea_orm::{EntityTrait, PaginatorTrait};
 use service::store::entities::{events, requests as rows};
 use service::{Caller, Error, bindings, policies, replay, requests, simulations};
 
-/// A world in which a quorum of two teams gates production.
+/// Creates a world in which production requires approval from two teams.
 async fn gated() -> (World, Cast, TemplateId) {
     let (world, cast) = world_with_cast().await;
     let policy = policies::create(&world.system, &cast.di, &production_gate_body(), None).await.unwrap().id;
@@ -48,7 +48,6 @@ async fn open(world: &World, caller: &Caller) -> governance::wire::requests::Req
     requests::open(&world.system, caller, body, None).await.unwrap().request
 }
 
-/// How many requests and events there are.
 async fn written(world: &World) -> (u64, u64) {
     let tx = world.system.store.read().await.unwrap();
     (rows::Entity::find().count(&*tx).await.unwrap(), events::Entity::find().count(&*tx).await.unwrap())
@@ -93,7 +92,7 @@ async fn nothing_of_another_organization_can_be_named() {
         policy: production_gate_body(),
         places: Some(vec![PlaceBody { environment: Some(cast.production.to_string()), ..PlaceBody::default() }]),
     };
-    // Its teams and roles are not there either.
+    // The draft's teams and roles don't exist in the other organization either.
     assert!(matches!(replay::of_draft(system, &zoe, &draft).await, Err(Error::Invalid(_))));
 }
 
@@ -121,7 +120,7 @@ async fn only_the_days_asked_for_are_looked_at_and_nothing_is_written() {
         let (system, di) = (world.system.clone(), cast.di.clone());
         async move { replay::of_policy(&system, &di, policy, &body).await.unwrap() }
     };
-    // The binding was a request as well.
+    // Binding the policy was a request too.
     assert_eq!((over(1).await.requests, over(3).await.requests), (1, 3));
     assert_eq!(over(3).await.differences, []);
     assert_eq!(written(&world).await, before);
@@ -198,7 +197,7 @@ async fn a_request_whose_policies_were_all_dropped_counts_as_not_gated() {
     assert_eq!(counts().await, (1, 0));
 }
 
-/// A policy like the one in force, under another name.
+/// Builds a copy of the bound policy under another name.
 fn other() -> governance::policy::PolicyBody {
     governance::policy::PolicyBody { name: "Other".into(), ..production_gate_body() }
 }
@@ -230,7 +229,7 @@ async fn a_history_of_several_batches_is_read_once_from_end_to_end() {
     let body = ReplayBody { days: Some(60), ..ReplayBody::default() };
     let told = replay::of_policy(&world.system, &cast.di, policy, &body).await.unwrap();
     let gated = u64::from(COUNT.div_ceil(2));
-    // One more was the binding.
+    // One extra request bound the policy.
     assert_eq!((told.requests - 1, told.gated_then, told.gated_now), (COUNT.into(), gated, COUNT.into()));
     assert_eq!(told.count(Difference::NewlyGated), u64::from(COUNT) - gated);
     assert_eq!(told.differences.len(), 1);

@@ -1,4 +1,4 @@
-//! Logging in with the accounts of providers: who gets in, and what their groups give.
+//! Single sign-on: who can log in through an identity provider, and how its groups map to teams and roles.
 
 use crate::factors::passkey::Passkey;
 use crate::support::mails::lease_mails;
@@ -22,7 +22,7 @@ use std::net::{IpAddr, Ipv4Addr};
 const OKTA: &str = "https://acme.okta.example";
 const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
-/// The cast, on a server that has Okta. Ana and Bo verified their email addresses.
+/// Creates the sample organization on a server with Okta. Ana and Bo have verified their email addresses.
 async fn world_with_okta() -> (World, Cast) {
     let (mut world, cast) = world_with_cast().await;
     world.system = world.system.with_providers(vec![okta()]);
@@ -36,12 +36,12 @@ fn okta() -> Provider {
     Provider { name: "Okta".into(), issuer: OKTA.into(), domains: Vec::new(), sends_groups: true }
 }
 
-/// Logs in with a browser in which nobody is.
+/// Signs in through the provider, from a browser without a session.
 async fn sign_in(system: &System, identity: Identity, invitation: Option<&str>) -> Result<SignedIn, Error> {
     providers::sign_in(system, identity, invitation, None).await
 }
 
-/// Somebody whose subject is what stands before the `@`.
+/// Builds a verified Okta identity whose subject is the part of the email address before the `@`.
 fn identity(email: &str, groups: &[&str]) -> Identity {
     Identity {
         issuer: OKTA.into(),
@@ -62,7 +62,7 @@ fn group(group: &str, teams: &[&str], roles: &[&str]) -> GroupBody {
     GroupBody { provider: None, group: group.into(), teams: texts(teams), org_roles: texts(roles) }
 }
 
-/// Saves rules, and confirms whatever they do.
+/// Saves the sign-on rules, and confirms their impact if necessary.
 async fn rule(system: &System, caller: &Caller, joining: Vec<JoiningBody>, groups: Vec<GroupBody>) {
     let body = SignOnBody { joining, groups };
     let saved = match rules::save(system, caller, body.clone(), None).await {
@@ -72,7 +72,7 @@ async fn rule(system: &System, caller: &Caller, joining: Vec<JoiningBody>, group
     saved.unwrap();
 }
 
-/// The teams and org roles of whoever logged in.
+/// Returns the names of the signed-in member's teams and org roles.
 async fn held(system: &System, signed_in: SignedIn) -> (Vec<String>, Vec<String>) {
     let caller = login::caller(system, signed_in.login, Some(signed_in.organization)).await.unwrap();
     let view = members::show(system, &caller, caller.member).await.unwrap();
@@ -80,7 +80,7 @@ async fn held(system: &System, signed_in: SignedIn) -> (Vec<String>, Vec<String>
     (names(view.teams), names(view.org_roles))
 }
 
-/// Whether somebody with this address has a login.
+/// Returns whether a login exists for this email address. Creates an invitation to find out.
 async fn has_login(world: &World, cast: &Cast, email: &str) -> bool {
     let body = InvitationBody { email: email.into(), ..InvitationBody::default() };
     let invited = invitations::create(&world.system, &cast.di, body, None).await.unwrap();
@@ -96,7 +96,7 @@ async fn an_account_is_linked_by_its_verified_address_once_and_then_known_by_its
     assert_eq!(caller.member, cast.bo.member);
     assert_eq!(world.told(&cast.di).await.last().unwrap(), "Bo linked their account at Okta [member Bo]");
 
-    // The provider gave the account another address, and the old one to somebody else.
+    // The provider changes the account's email address, and gives the old one to someone else.
     let renamed = Identity { email: "robert@example.com".into(), ..identity("Bo@example.com", &[]) };
     assert_eq!(sign_in(system, renamed, None).await.unwrap(), first);
     let other = Identity { subject: "another".into(), ..identity("bo@example.com", &[]) };
@@ -268,7 +268,7 @@ async fn people_join_by_a_rule_and_nobody_else_does() {
     assert_eq!(held(system, gil).await, (Vec::new(), vec!["tech-lead".to_owned()]));
     assert!(sign_in(system, identity("hal@other.example", &[]), None).await.is_err());
 
-    // They have no password, and none gets them in.
+    // SSO users have no password, so an empty one must not work.
     let guess = login::login(system, "fi@example.com", &password(""), HERE).await;
     assert!(matches!(guess, Err(Error::BadCredentials)));
 }
@@ -391,7 +391,7 @@ async fn what_groups_decide_cannot_be_changed_by_hand() {
     let refused = teams::update(system, &cast.di, cast.sre, of_team, None).await;
     assert!(field(refused, "members").starts_with("can't change for Bo, because Okta"));
 
-    // Everything else can, also for those who never logged in with the provider.
+    // Other memberships can be changed, as can those of members who never logged in through the provider.
     let more = MemberBody { teams: Some(vec!["SRE".into(), "security".into()]), ..MemberBody::default() };
     change(cast.bo.member, more.clone()).await.unwrap();
     change(cast.cy.member, more).await.unwrap();
@@ -434,7 +434,7 @@ async fn rules_are_checked_and_give_nobody_more_than_their_author_has() {
     let more = save(&admin, Vec::new(), vec![group("sre", &[], &["fire"])]).await;
     assert_eq!(no(more), "you need the permission break_glass.initiate for that");
 
-    // The rules of one organization are nothing to another one.
+    // One organization's rules don't affect another.
     let zoe = world.other_owner().await;
     rule(system, &cast.di, vec![domain("example.com", "member")], Vec::new()).await;
     assert!(rules::show(system, &zoe).await.unwrap().joining.is_empty());
@@ -495,7 +495,7 @@ async fn a_link_is_mailed_and_its_unverified_address_counts_for_nothing() {
     assert!(mails.iter().any(|mail| mail.to_address == "cy@example.com" && linked(&mail.letter.subject)));
     assert!(!has_login(&world, &cast, "boss@example.com").await, "the address is free to be invited");
 
-    // Whoever made the login can't keep a way in when the owner of its address takes it over.
+    // When the owner of the email address takes over the login, its creator's linked account stops working.
     let system = &system.clone().without_passwords();
     assert_eq!(sign_in(system, identity("cy@example.com", &[]), None).await.unwrap().login, cy);
     assert!(sign_in(system, claimed, None).await.is_err());

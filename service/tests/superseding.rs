@@ -1,4 +1,4 @@
-//! Newer requests that ask for the same, and nudges, through the verbs.
+//! Superseding older requests for the same action and target, and nudging approvers.
 
 use crate::support::{Cast, World, no, world_with_cast};
 use chrono::TimeDelta;
@@ -19,7 +19,7 @@ use service::page::Seek;
 use service::requests::{self, Filter};
 use service::{Caller, Error, bindings, policies};
 
-/// A world where production needs one approval, by anyone.
+/// Creates a world in which production needs one approval by anyone.
 async fn gated() -> (World, Cast) {
     let (world, cast) = world_with_cast().await;
     let mut body = production_gate_body();

@@ -1,4 +1,4 @@
-//! API tokens.
+//! Issuing, authenticating, rotating, revoking and rate-limiting API tokens.
 
 use crate::support::{field, no, world_with_cast};
 use chrono::TimeDelta;
@@ -141,7 +141,7 @@ async fn another_organizations_token_is_not_found() {
 async fn a_token_that_is_revoked_while_it_acts_does_nothing_any_more() {
     let (world, cast) = world_with_cast().await;
     let issued = issue(&world.system, &cast.di, &["requests.open", "requests.read", "directory.manage"]).await;
-    // Authenticated before, as in a request that is under way.
+    // Authenticate before the revocation, like an HTTP request that is in flight.
     let caller = tokens::authenticate(&world.system, &issued.secret).await.unwrap();
     tokens::revoke(&world.system, &cast.di, issued.token.id.into()).await.unwrap();
     let body = ProjectBody { slug: "web".into(), name: "Web".into(), aliases: None };

@@ -1,4 +1,4 @@
-//! What transactions keep and see, whoever else writes, reads or gives up meanwhile.
+//! Transaction isolation and cleanup under concurrent reads, writes and cancellation.
 
 use crate::support::database::Database;
 use crate::support::world;
@@ -23,7 +23,7 @@ async fn with_notes(store: &Store) {
     tx.commit().await.unwrap();
 }
 
-/// Does it, but gives up where it still waits when it was looked at so often.
+/// Runs `work`, but cancels it if it's still pending after `max_polls` polls.
 async fn given_up(after: i64, work: impl Future) {
     let mut work = pin!(work);
     let mut looks = 0;
@@ -45,7 +45,7 @@ async fn a_writer_who_gives_up_takes_nothing_from_one_who_is_answered() {
     for after in 1..=8 {
         let first = store.write().await.unwrap();
         note(&first, after).await;
-        // The second one waits for its turn, and then begins before the first one's commit.
+        // The second writer queues for the lock, and begins before the first one's commit completes.
         let second = async {
             let tx = store.write().await.unwrap();
             note(&tx, -after).await;
@@ -107,7 +107,7 @@ async fn connections_of_a_busy_moment_are_closed_and_those_in_use_are_not() {
     store.close_spare_connections().await.unwrap();
     assert_eq!(store.sqlite_connections(), Some(16));
     busy.truncate(1);
-    // Connections go back to the pool in tasks of their own.
+    // Poll, because background tasks return the connections to the pool.
     for _ in 0..1_000 {
         store.close_spare_connections().await.unwrap();
         if store.sqlite_connections() <= Some(5) {
@@ -140,7 +140,7 @@ async fn a_caller_that_hangs_up_leaves_no_transaction_open() {
     }
     let observer = sea_orm::Database::connect(&world.database.url).await.unwrap();
     let sql = "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND state LIKE 'idle in transaction%'";
-    // Connections go back to the pool in tasks of their own.
+    // Poll, because background tasks return the connections to the pool.
     for _ in 0..500 {
         if observer.query_one_raw(Statement::from_string(observer.get_database_backend(), sql)).await.unwrap().is_none()
         {

@@ -1,4 +1,4 @@
-//! Writers of SQLite share a commit: what that may not change.
+//! Group commit on SQLite: sharing a commit must not change any writer's result.
 
 use crate::support::{Cast, World, world_with_cast};
 use futures::future::join_all;
@@ -21,22 +21,22 @@ async fn has_team(world: &World, cast: &Cast, name: &str) -> bool {
 #[tokio::test]
 async fn a_commit_that_fails_fails_for_all_who_share_it() {
     let (world, cast) = world_with_cast().await;
-    // PostgreSQL's writers share nothing.
+    // PostgreSQL doesn't use group commit.
     if !world.database.url.starts_with("sqlite") {
         return;
     }
-    // A key that leads nowhere, which SQLite looks at when it commits.
+    // Insert a dangling foreign key, which SQLite checks only at commit.
     let spoilt = world.system.store.write().await.unwrap();
     spoilt.execute_unprepared("PRAGMA defer_foreign_keys = ON").await.unwrap();
     let nowhere = "INSERT INTO team_members (team_id, member_id) VALUES (randomblob(16), randomblob(16))";
     spoilt.execute_unprepared(nowhere).await.unwrap();
-    // Somebody who would answer by what the next one wrote, and writes nothing.
+    // This caller writes nothing, but its result depends on another writer's uncommitted data.
     let look = async {
         let tx = world.system.store.write().await.unwrap();
         let roster = facts::roster(&tx, cast.organization).await.unwrap();
         roster.find_team("first").is_some()
     };
-    // Both queue before it is committed.
+    // Both callers queue before the failing commit runs.
     let (spoilt, first, (seen, kept)) =
         tokio::join!(spoilt.commit(), add_team(&world, &cast, "first"), answering(look));
     assert!(spoilt.is_err() && first.is_err(), "{spoilt:?} {first:?}");
@@ -49,7 +49,7 @@ async fn a_commit_that_fails_fails_for_all_who_share_it() {
 #[tokio::test]
 async fn a_writer_that_gives_up_undoes_its_own_part_and_no_other() {
     let (world, cast) = world_with_cast().await;
-    // PostgreSQL's writers share nothing.
+    // PostgreSQL doesn't use group commit.
     if !world.database.url.starts_with("sqlite") {
         return;
     }
@@ -62,7 +62,7 @@ async fn a_writer_that_gives_up_undoes_its_own_part_and_no_other() {
             tx.commit().await.unwrap();
         }
     };
-    // All queue before the first is done.
+    // All writers queue before the first one finishes.
     let turns = [('a', false), ('b', true), ('c', true), ('d', false), ('e', false), ('f', true), ('g', false)];
     join_all(turns.map(|(letter, keep)| write(letter, keep))).await;
     assert!(has_team(&world, &cast, "teambcf").await);
@@ -75,7 +75,7 @@ async fn callers_who_go_away_hold_nobody_up_and_undo_nothing_of_others() {
         let write = async |number: u64| {
             let name = format!("team {round} {number}");
             let writing = add_team(&world, &cast, &name);
-            // Every third one is gone after so many microseconds, wherever it is by then.
+            // Cancel every third writer after a varying number of microseconds.
             let patience =
                 if number.is_multiple_of(3) { Duration::from_micros(number * 700) } else { Duration::from_secs(30) };
             let answer = tokio::time::timeout(patience, writing).await;

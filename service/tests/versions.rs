@@ -1,5 +1,4 @@
-//! Versions of a policy: what each changed, how two compare, going back; and what is wrong with all of
-//! them together.
+//! Policy versions (history, comparison and restoring), and the findings of policy analysis.
 
 use crate::support::{Cast, World, field, no, world_with_cast};
 use governance::analysis::{Change, PolicyFlaw};
@@ -23,7 +22,7 @@ async fn save(world: &World, cast: &Cast, id: TemplateId, policy: PolicyBody) ->
     policies::save(&world.system, &cast.di, id, &body).await.unwrap()
 }
 
-/// A policy in three versions that need 2, 1 and 3 approvals, bound nowhere.
+/// Creates an unbound policy with three versions, which need 2, 1 and 3 approvals.
 async fn three_versions(world: &World, cast: &Cast) -> TemplateId {
     let id = policies::create(&world.system, &cast.di, &asking(2), None).await.unwrap().id;
     save(world, cast, id, asking(1)).await;

@@ -1,4 +1,4 @@
-//! Webhooks and the outbox: what is on its way, who sends it, and what becomes of it.
+//! Webhooks and their outbox: queueing, leasing, signing, retrying and purging deliveries.
 
 use crate::support::{Cast, World, field, no, world, world_with_cast};
 use chrono::TimeDelta;
@@ -37,7 +37,7 @@ async fn create(world: &World, cast: &Cast, name: &str, events: &[&str]) -> Webh
     webhooks::create(&world.system, &cast.di, body(name, events), None).await.unwrap()
 }
 
-/// Something that happens to an organization: `team.created`.
+/// Creates a team, which records a `team.created` event.
 async fn happen(world: &World, caller: &Caller, name: &str) -> TeamView {
     let body = TeamBody { name: name.into(), members: Vec::new() };
     teams::create(&world.system, caller, body, None).await.unwrap()
@@ -69,7 +69,7 @@ async fn state(world: &World, cast: &Cast, id: DeliveryId) -> DeliveryView {
     webhooks::delivery(&world.system, &cast.di, id).await.unwrap().delivery
 }
 
-/// Fails a delivery until it is given up.
+/// Fails all due deliveries `attempts` times, advancing the clock two days each time.
 async fn give_up(world: &World, count: u32) {
     for _ in 0..count {
         let deliveries = take(world).await;
@@ -144,7 +144,7 @@ async fn what_is_sent_is_signed_with_the_secret_that_was_shown() {
     let (world, cast) = world_with_cast().await;
     let made = create(&world, &cast, "Hook", &["team.*"]).await;
     happen(&world, &cast.di, "night shift").await;
-    let [delivery] = &take(&world).await[..] else { panic!("one delivery") };
+    let [delivery] = &take(&world).await[..] else { panic!("expected one delivery") };
     let secret: messages::outgoing::WebhookSecret = made.secret.unwrap().parse().unwrap();
     let (id, at) = (delivery.id.to_string(), world.system.now().timestamp());
     let message = Message { id: &id, at, body: delivery.body.as_bytes() };
@@ -258,7 +258,7 @@ async fn what_fails_for_days_is_given_up_and_can_be_tried_again_by_hand() {
     let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
     happen(&world, &cast.di, "night shift").await;
     give_up(&world, MOST_ATTEMPTS).await;
-    let [dead] = &list(&world, &cast, hook.id, Some(DeliveryState::Dead)).await[..] else { panic!("one") };
+    let [dead] = &list(&world, &cast, hook.id, Some(DeliveryState::Dead)).await[..] else { panic!("expected one dead delivery") };
     assert_eq!((dead.attempts, dead.next_attempt_at), (MOST_ATTEMPTS, None));
     assert!(take(&world).await.is_empty());
     assert_eq!(webhooks::retry_dead(&world.system, &cast.di, hook.id).await.unwrap(), 1);
@@ -490,7 +490,7 @@ async fn a_slack_message_names_an_own_action_in_its_words() {
     assert_eq!(message["blocks"][0]["text"]["text"], title);
 }
 
-/// Which team a parcel tells of.
+/// Extracts "team number N" from a delivery's body.
 fn team(delivery: &OutgoingDelivery) -> String {
     let at = delivery.body.find("team number ").unwrap();
     delivery.body[at..].chars().take(13).collect()
@@ -554,7 +554,7 @@ async fn a_chat_gets_one_message_at_a_time_and_in_order() {
     let mut told = Vec::new();
     for status in [200, 500, 200, 400, 200, 200] {
         let taken = join_all((0..6).map(|_| take(&world))).await.concat();
-        let [delivery] = &taken[..] else { panic!("one, whoever takes: {taken:?}") };
+        let [delivery] = &taken[..] else { panic!("expected one leased delivery: {taken:?}") };
         assert!(take(&world).await.is_empty(), "it is on its way");
         told.push((team(delivery), status));
         settle(&world, delivery, status).await;
@@ -639,7 +639,7 @@ async fn a_delivery_that_cannot_be_put_together_keeps_no_other_from_being_sent()
     let bad = create(&world, &cast, "Bad", &["team.*"]).await.webhook;
     let good = create(&world, &cast, "Good", &["team.*"]).await.webhook;
     happen(&world, &cast.di, "night shift").await;
-    // What it tells is gone.
+    // Break the delivery by removing its event.
     let tx = world.system.store.write().await.unwrap();
     let broken = "UPDATE deliveries SET event_id = NULL \
                   WHERE webhook_id = (SELECT id FROM webhooks WHERE name = 'Bad')";

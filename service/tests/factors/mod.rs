@@ -1,4 +1,4 @@
-//! Second factors: passkeys, authenticator apps and recovery codes, and what must be confirmed with them.
+//! Second factors (passkeys, authenticator apps and recovery codes), and step-up confirmation.
 
 pub mod passkey;
 
@@ -26,22 +26,22 @@ use std::net::{IpAddr, Ipv4Addr};
 const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
 impl World {
-    /// Who logs in with this email address.
+    /// Logs in with this email address and returns the login's id.
     async fn login(&self, email: &str) -> LoginId {
         login::login(&self.system, email, &password(PASSWORD), HERE).await.unwrap().login
     }
 
-    /// That someone just logged in.
+    /// Returns proof of a login that just happened, optionally with a second factor.
     fn proof(&self, by: Option<Factor>) -> Option<Proof> {
         Some(Proof { at: self.system.now(), by })
     }
 
-    /// What an app with this secret shows.
+    /// Returns the current one-time code for this secret.
     fn code(&self, secret: &str) -> String {
         code(secret, self.system.now())
     }
 
-    /// Adds an app to someone who has no second factor. Gives its secret and the recovery codes.
+    /// Adds an authenticator app to a login without second factors. Returns the app's secret and the recovery codes.
     async fn add_app(&self, login: LoginId) -> (String, Vec<String>) {
         let app = factors::new_app(&self.system, login, None).await.unwrap();
         let shown = (app.secret.as_str(), self.code(&app.secret));
@@ -50,7 +50,7 @@ impl World {
         (app.secret, added.recovery_codes)
     }
 
-    /// Adds a passkey to someone who just logged in.
+    /// Adds a passkey to a login, using proof of a fresh password login.
     async fn add_passkey(&self, login: LoginId) -> Passkey {
         let (mut passkey, challenge) = (Passkey::new(), factors::challenge());
         let made = passkey.created(&challenge);
@@ -215,7 +215,7 @@ async fn a_passkey_logs_in_alone() {
     let unknown = world.log_in_with(&mut Passkey::new()).await;
     assert!(field(unknown, "passkey").starts_with("isn't known here"));
 
-    // One that only notes that someone is there is a second factor, but no password.
+    // A passkey without user verification works as a second factor, but can't replace the password.
     passkey.verifies = false;
     assert!(field(world.log_in_with(&mut passkey).await, "passkey").starts_with("didn't check who you are"));
     let challenge = factors::challenge();
@@ -328,7 +328,7 @@ async fn an_organization_can_require_a_second_factor() {
     assert!(factors::admit(system, &cast.ana, ana).await.unwrap());
 }
 
-/// A request for production, where a policy with one approval requires that it's confirmed.
+/// Opens a production request under a policy that requires one approval with step-up confirmation.
 async fn strict_request(world: &World, cast: &Cast) -> RequestId {
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     let policy = PolicyBody { name: "Strict".into(), quorum, require_step_up: true, ..production_gate_body() };

@@ -1,4 +1,4 @@
-//! A passkey in software, and what a browser sends of it.
+//! A software passkey that produces the WebAuthn responses a browser would send.
 #![allow(dead_code, reason = "the tests of the server use other parts")]
 
 use base64::Engine as _;
@@ -26,18 +26,18 @@ pub struct Passkey {
     pair: KeyPair,
     /// The public key in COSE format.
     pub public_key: Vec<u8>,
-    /// How often it signed.
+    /// The signature counter.
     pub counter: u32,
-    /// Whether it checks who uses it.
+    /// Whether the passkey sets the "user verified" flag.
     pub verifies: bool,
-    /// More flags for its authenticator data.
+    /// Additional flags for the authenticator data.
     pub flags: u8,
-    /// The login that it names as its user.
+    /// The login that the passkey sends as its user handle.
     pub owner: Option<LoginId>,
-    /// The site that it signs for.
+    /// The origin in the client data.
     pub origin: &'static str,
     pub domain: &'static str,
-    /// The site around the frame in which it signs.
+    /// The origin of the top-level page, when signing inside a frame.
     pub top_origin: Option<&'static str>,
 }
 
@@ -47,7 +47,7 @@ impl Passkey {
         Self::from_pkcs8(pkcs8.as_ref())
     }
 
-    /// A passkey with a private key for ES256, Ed25519 or RS256.
+    /// Creates a passkey from an ES256, Ed25519 or RS256 private key.
     pub fn from_pkcs8(der: &[u8]) -> Self {
         let es256 = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, der, &SystemRandom::new());
         let (public_key, pair) = if let Ok(pair) = es256 {
@@ -64,14 +64,14 @@ impl Passkey {
         Self { pair, public_key, counter: 0, verifies: true, flags: 0, owner: None, origin, domain, top_origin: None }
     }
 
-    /// What pages of release 0.2.0 send of a new one.
+    /// Returns a registration response in the format that the pages of release 0.2.0 send.
     pub fn created(&self, challenge: &str) -> String {
         let mut answer = self.answer("webauthn.create", challenge);
         answer["authenticatorData"] = URL_SAFE_NO_PAD.encode(self.data_with_key()).into();
         answer.to_string()
     }
 
-    /// What the browser sends of a new one.
+    /// Returns a registration response with an attestation object.
     pub fn attested(&self, challenge: &str) -> String {
         let object = [&b"\xa3\x63fmt\x64none\x67attStmt\xa0\x68authData"[..], &bytes(&self.data_with_key())].concat();
         let mut answer = self.answer("webauthn.create", challenge);
@@ -79,7 +79,7 @@ impl Passkey {
         answer.to_string()
     }
 
-    /// What the browser sends of a signature.
+    /// Signs the challenge and returns the assertion response.
     pub fn signed(&mut self, challenge: &str) -> String {
         self.counter += 1;
         let data = self.data(0);
@@ -142,7 +142,6 @@ pub fn rs256_key(n: &[u8], e: &[u8]) -> Vec<u8> {
     [&b"\xa4\x01\x03\x03\x39\x01\x00\x20"[..], &bytes(n), b"\x21", &bytes(e)].concat()
 }
 
-/// Encodes a byte string in CBOR.
 fn bytes(value: &[u8]) -> Vec<u8> {
     let head = match u16::try_from(value.len()).unwrap().to_be_bytes() {
         [0, length @ ..24] => vec![0x40 | length],

@@ -1,9 +1,9 @@
-//! What an authenticator app shows.
+//! Generates one-time codes, as an authenticator app does.
 
 use governance::Timestamp;
 use totp_rs::{Algorithm, Secret, TOTP};
 
-/// The code of the app with this secret at an instant.
+/// Returns the code for this Base32 secret at the given time.
 pub fn code(secret: &str, now: Timestamp) -> String {
     let secret = Secret::Encoded(secret.to_owned()).to_bytes().unwrap();
     let totp = TOTP::new(Algorithm::SHA1, 6, 0, 30, secret).unwrap();

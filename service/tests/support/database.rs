@@ -1,26 +1,27 @@
-//! A migrated database that is gone when the test ends.
+//! Temporary databases for tests.
 
 use sea_orm::{ConnectionTrait, DatabaseConnection};
 use tempfile::TempDir;
 use uuid::Uuid;
 
-/// A database of one test.
+/// A SQLite or PostgreSQL database that is deleted when this value is dropped.
 pub struct Database {
     pub url: String,
     place: Place,
 }
 
 enum Place {
-    /// The folder of the SQLite file.
+    /// The temporary directory that holds the SQLite file.
     Folder(#[allow(dead_code, reason = "held so that it is removed at the end")] TempDir),
-    /// A database of a PostgreSQL server: the server's address and the name.
+    /// A PostgreSQL database: the URL for creating and dropping it, and its name.
     Server { administration: String, name: String },
 }
 
 impl Database {
-    /// A new one, with all migrations: a copy of the one that `TEST_DATABASE_TEMPLATE` names, for a migration takes
-    /// longer than most tests, or else migrated here. It names a file of SQLite, or a database of the server to
-    /// which nobody is connected.
+    /// Creates a fully migrated database.
+    ///
+    /// Migrating takes longer than most tests, so this copies `TEST_DATABASE_TEMPLATE` if it's set. The template is a
+    /// SQLite file, or a PostgreSQL database without open connections.
     pub async fn create() -> Self {
         match set("TEST_DATABASE_TEMPLATE") {
             Some(template) => Self::make(Some(&template)).await,
@@ -32,7 +33,7 @@ impl Database {
         }
     }
 
-    /// A new one with nothing in it.
+    /// Creates a database without any tables.
     pub async fn empty() -> Self {
         Self::make(None).await
     }
@@ -41,11 +42,11 @@ impl Database {
         match set("TEST_DATABASE_URL") {
             Some(administration) => {
                 let name = format!("countersign_test_{}", Uuid::now_v7().simple());
-                // Copying the files is quicker than writing each of their pages to the log.
+                // `FILE_COPY` is faster than writing each page to the write-ahead log.
                 let template =
                     template.map(|template| format!(" TEMPLATE {template} STRATEGY FILE_COPY")).unwrap_or_default();
                 run(&administration, &format!("CREATE DATABASE {name}{template}")).await;
-                let (server, _) = administration.rsplit_once('/').expect("TEST_DATABASE_URL names a database");
+                let (server, _) = administration.rsplit_once('/').expect("TEST_DATABASE_URL must end with a database name");
                 Self { url: format!("{server}/{name}"), place: Place::Server { administration, name } }
             }
             None => {
@@ -60,7 +61,6 @@ impl Database {
     }
 }
 
-/// An environment variable that is not empty.
 fn set(variable: &str) -> Option<String> {
     std::env::var(variable).ok().filter(|value| !value.is_empty())
 }
@@ -69,12 +69,12 @@ impl Drop for Database {
     fn drop(&mut self) {
         if let Place::Server { administration, name } = &self.place {
             let (administration, name) = (administration.clone(), name.clone());
-            // The test's own runtime cannot wait here.
+            // Use another thread, because `drop` can't block on the test's runtime.
             let drop = std::thread::spawn(move || {
                 let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
                 runtime.block_on(run(&administration, &format!("DROP DATABASE IF EXISTS {name} WITH (FORCE)")));
             });
-            drop.join().expect("the test's database is dropped");
+            drop.join().expect("failed to drop the test database");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A long history of requests, written in bulk: what nobody would open one by one.
+//! Bulk-inserts many requests for query plan tests and benchmarks.
 
 use chrono::TimeDelta;
 use governance::event::EventKind;
@@ -14,27 +14,27 @@ use service::store::search::risk_rank;
 use service::store::{Store, Tx};
 use uuid::Uuid;
 
-/// What is written.
+/// The parameters of a generated request history.
 pub struct History<'a> {
     pub organization: OrganizationId,
     pub requesters: &'a [MemberId],
-    /// Each in turn.
+    /// The targets, assigned round-robin.
     pub targets: &'a [Target],
-    /// What gated every second one and what is pending; the others went through.
+    /// The policies that apply to every second request and to all pending ones. Other requests need no approval.
     pub matched: &'a [Matched],
     pub count: u32,
-    /// Which are pending still, told by how many are newer.
+    /// Decides whether a request is still pending, given the number of newer requests.
     pub pending: fn(u32) -> bool,
-    /// The opening of the newest. Each three share one instant, with ten minutes between the threes.
+    /// The time at which the newest request was opened. Requests are opened in groups of three, ten minutes apart.
     pub until: Timestamp,
 }
 
-/// How many rows one statement writes: PostgreSQL takes 65,535 parameters in one.
+/// Requests per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
 const CHUNK: usize = 500;
 
 impl History<'_> {
-    /// Writes it, with the approval of each gated request an hour after its opening. Every eighth of the
-    /// pending ones has been reviewed.
+    /// Inserts the requests. Those that needed approval and aren't pending were approved an hour after opening. A
+    /// pending request has a review if its index is a multiple of eight.
     pub async fn write(&self, store: &Store) {
         let tx = store.write().await.unwrap();
         let matched = serde_json::to_string(self.matched).unwrap();
@@ -158,7 +158,7 @@ impl History<'_> {
             cluster_id: Set(None),
             happening: Set("{}".to_owned()),
             prominent: Set(false),
-            // No verification looks at what is written in bulk.
+            // Generated events are never verified, so they need no hash.
             hash: Set(String::new()),
             salt: Set(None),
             erased: Set(None),
@@ -166,7 +166,7 @@ impl History<'_> {
     }
 }
 
-/// The rows of some requests.
+/// The rows to insert for a batch of requests.
 #[derive(Default)]
 struct Rows {
     requests: Vec<requests::ActiveModel>,

@@ -1,4 +1,4 @@
-//! The three mail outboxes, driven as one.
+//! Helpers that treat the three mail outboxes as one.
 
 use messages::mail::Outcome;
 use service::outbox::{AccountMails, Mails, Outbox, OutgoingMail};

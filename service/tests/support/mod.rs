@@ -1,5 +1,7 @@
-//! A fresh installation for a test: on SQLite, or on PostgreSQL where `TEST_DATABASE_URL` names a
-//! database of it (`postgres://role@host:port/db`) whose role may create databases.
+//! Test fixtures: a fresh installation with a sample organization, and assertion helpers.
+//!
+//! Tests run on SQLite, or on PostgreSQL if `TEST_DATABASE_URL` is set (`postgres://role@host:port/db`). The role must
+//! be able to create databases.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 #![allow(dead_code, reason = "each test binary uses a part")]
 
@@ -23,18 +25,18 @@ use service::store::{Store, logins};
 use service::{Caller, Error, System, audit, directory, requests, tokens};
 use std::sync::Arc;
 
-/// The password of everyone.
+/// The password of every test user.
 pub const PASSWORD: &str = "correct horse";
 
-/// An installation whose clock stands at noon of a Wednesday.
+/// A test installation with its own database, and a manual clock that starts at noon on a Wednesday.
 pub struct World {
     pub system: System,
     pub clock: SetClock,
-    /// Dropped last: the database goes with it.
+    /// Declared last, because dropping it deletes the database.
     pub database: Database,
 }
 
-/// An installation with nobody in it.
+/// Creates an empty installation.
 pub async fn world() -> World {
     let database = Database::create().await;
     let store = Store::connect(&database.url).await.unwrap();
@@ -44,31 +46,31 @@ pub async fn world() -> World {
     World { system, clock, database }
 }
 
-/// The people and resources of [`governance::samples`] in an organization.
+/// The sample organization: the members, teams and resources of [`governance::samples`].
 pub struct Cast {
     pub organization: OrganizationId,
-    /// In SRE; holds tech-lead, which carries no permission.
+    /// A member of SRE with the role tech-lead, which has no permissions.
     pub ana: Caller,
-    /// In SRE and platform.
+    /// A member of SRE and platform.
     pub bo: Caller,
-    /// In platform.
+    /// A member of platform.
     pub cy: Caller,
-    /// The owner; in security.
+    /// The owner, and a member of security.
     pub di: Caller,
-    /// In no team.
+    /// A member without a team.
     pub el: Caller,
     pub sre: TeamId,
     pub platform: TeamId,
     pub security: TeamId,
     pub api: ProjectId,
     pub staging: EnvironmentId,
-    /// Runs on `eu_1`.
+    /// The production environment, hosted on `eu_1`.
     pub production: EnvironmentId,
-    /// Its label is `production`.
+    /// A cluster that counts as the environment `production`.
     pub eu_1: ClusterId,
 }
 
-/// An installation with the cast.
+/// Creates an installation with the sample organization.
 pub async fn world_with_cast() -> (World, Cast) {
     let world = world().await;
     let cast = world.cast().await;
@@ -76,7 +78,7 @@ pub async fn world_with_cast() -> (World, Cast) {
 }
 
 impl World {
-    /// Sets the installation up with Di as the owner of "Acme".
+    /// Completes the first-run setup, with Di as the owner of "Acme".
     pub async fn set_up(&self) -> (SignedIn, Caller) {
         let url = setup::link(&self.system).await.unwrap();
         let body = SetupBody {
@@ -91,8 +93,8 @@ impl World {
         (signed_in, owner)
     }
 
-    /// Invites somebody into the inviter's organization and accepts for them. Their name is what
-    /// stands before the `@`, with a capital.
+    /// Invites someone to the inviter's organization and accepts for them. The member's name is the capitalized part of
+    /// the email address before the `@`.
     pub async fn join(&self, inviter: &Caller, email: &str, roles: &[&str]) -> Caller {
         let body = InvitationBody {
             email: email.into(),
@@ -107,7 +109,7 @@ impl World {
         login::caller(&self.system, signed_in.login, Some(signed_in.organization)).await.unwrap()
     }
 
-    /// The cast. The first call sets the installation up.
+    /// Completes the first-run setup and creates the sample organization.
     pub async fn cast(&self) -> Cast {
         let system = &self.system;
         let (signed_in, di) = self.set_up().await;
@@ -128,7 +130,7 @@ impl World {
         Cast { organization, ana, bo, cy, di, el, sre, platform, security, api, staging, production, eu_1 }
     }
 
-    /// The owner of another organization, "Other", who has nothing to do with the first.
+    /// Creates a second organization, "Other", and returns its owner Zoe.
     pub async fn other_owner(&self) -> Caller {
         let sentence =
             service::accounts::organizations::create(&self.system, "Other", "zoe@other.example").await.unwrap();
@@ -138,7 +140,7 @@ impl World {
         login::caller(&self.system, signed_in.login, None).await.unwrap()
     }
 
-    /// Verifies the email address of a login.
+    /// Marks a login's email address as verified.
     pub async fn verify(&self, email: &str) {
         let tx = self.system.store.write().await.unwrap();
         let login = logins::by_email(&tx, email).await.unwrap().unwrap();
@@ -176,7 +178,7 @@ impl World {
         directory::clusters::create(&self.system, caller, body, None).await.unwrap().id.into()
     }
 
-    /// A token of a member with these scopes, as the caller that it authenticates.
+    /// Issues an API token with these scopes, and returns the `Caller` that it authenticates.
     pub async fn token(&self, owner: &Caller, scopes: &[&str]) -> Caller {
         let scopes = scopes.iter().map(|scope| (*scope).to_owned()).collect();
         let body = TokenBody { name: "ci".into(), scopes, expires_in_days: None };
@@ -184,7 +186,7 @@ impl World {
         tokens::authenticate(&self.system, &issued.secret).await.unwrap()
     }
 
-    /// Deactivates a member.
+    /// Deactivates a member, and confirms the impact if necessary.
     pub async fn deactivate(&self, caller: &Caller, member: MemberId) {
         let body = governance::wire::directory::MemberBody { active: Some(false), ..Default::default() };
         let update =
@@ -196,7 +198,7 @@ impl World {
         done.unwrap();
     }
 
-    /// Takes migrations back, this one and all after it, and runs them again over what is there.
+    /// Reverts the named migration and all later ones, then reapplies them to the existing data.
     pub async fn migrate_again_since(&self, name: &str) {
         let migrations = Migrator::migrations();
         let since = migrations.iter().position(|migration| migration.name() == name).unwrap();
@@ -206,12 +208,12 @@ impl World {
         migration::up(&self.database.url).await.unwrap();
     }
 
-    /// Whether the gate lets a request run.
+    /// Returns whether the request's gate check passes.
     pub async fn can_run(&self, caller: &Caller, id: RequestId) -> bool {
         requests::gate(&self.system, caller, id).await.unwrap().data.ok
     }
 
-    /// What the audit log says, oldest first: "Di created the team [team SRE]".
+    /// Returns the audit log, oldest first, as lines such as "Di created the team [team SRE]".
     pub async fn told(&self, auditor: &Caller) -> Vec<String> {
         let seek = Seek::first();
         let page = audit::list(&self.system, auditor, &audit::Filter::default(), &seek).await.unwrap();
@@ -220,17 +222,16 @@ impl World {
     }
 }
 
-/// The secret at the end of a one-time address.
+/// Extracts the secret from the end of a one-time link.
 pub fn secret(url: &str) -> &str {
     url.rsplit('/').next().unwrap()
 }
 
-/// A password as the verbs take it.
 pub fn password(text: &str) -> SecretString {
     SecretString::from(text.to_owned())
 }
 
-/// The message for a field of an [`Error::Invalid`].
+/// Asserts that the result is an [`Error::Invalid`], and returns the message for one field.
 pub fn field<T: std::fmt::Debug>(result: Result<T, Error>, field: &str) -> String {
     match result {
         Err(Error::Invalid(errors)) => {
@@ -240,7 +241,7 @@ pub fn field<T: std::fmt::Debug>(result: Result<T, Error>, field: &str) -> Strin
     }
 }
 
-/// The sentence of an error.
+/// Asserts that the result is an error, and returns its message.
 pub fn no<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
     result.expect_err("expected an error").to_string()
 }

@@ -1,4 +1,4 @@
-//! A long audit log, written in bulk: what nobody would do one by one.
+//! Bulk-inserts a long audit log for query plan tests and benchmarks.
 #![allow(dead_code, reason = "each test binary uses a part")]
 
 use chrono::TimeDelta;
@@ -13,36 +13,34 @@ use service::store::entities::{events, organizations};
 use service::store::{Store, Tx};
 use uuid::Uuid;
 
-/// What is written. Logs of different lengths hold the same among their newest events.
+/// The parameters of a generated audit log. Logs of different lengths have the same newest events.
 pub struct Timeline<'a> {
     pub organization: OrganizationId,
-    /// Each in turn; the first one acts only three times, among the newest 10,000 events.
+    /// The actors, assigned round-robin. The first one acts only three times, all within the newest 10,000 events.
     pub actors: &'a [MemberId],
-    /// Each in turn, for as long as a request lasts.
+    /// The targets, assigned round-robin to each request's events.
     pub places: &'a [Target],
     pub count: i64,
-    /// The time of the newest; each other is a minute before the next one.
+    /// The time of the newest event. Events are one minute apart.
     pub until: Timestamp,
 }
 
-/// The first sequence: what was there before stands below it.
+/// The sequence number of the first generated event. Existing events have lower numbers.
 pub const FIRST: i64 = 1_001;
 
-/// How many events belong to each request.
 const OF_REQUEST: i64 = 5;
 
-/// How many events belong to each break-glass session, of which there is one every so many events.
 const OF_SESSION: i64 = 20;
 const SESSION_EVERY: i64 = 2_000;
 
-/// How many rows one statement writes: PostgreSQL takes 65,535 parameters in one.
+/// Rows per `INSERT`. PostgreSQL allows 65,535 parameters in a statement.
 const CHUNK: usize = 1_000;
 
-/// A kind of which there are only three, among the newest 10,000 events.
+/// An event kind that occurs only three times, all within the newest 10,000 events.
 pub const RARE: EventKind = EventKind::OrganizationChanged;
 
 impl Timeline<'_> {
-    /// Writes it.
+    /// Inserts the events and updates the planner statistics.
     pub async fn write(&self, store: &Store) {
         let tx = store.write().await.unwrap();
         let newer: Vec<i64> = (0..self.count).rev().collect();
@@ -61,12 +59,12 @@ impl Timeline<'_> {
         tx.commit().await.unwrap();
     }
 
-    /// The request of the event that so many are newer than.
+    /// Returns the request id of the event that has `newer_count` newer events.
     pub fn request(newer: i64) -> Uuid {
         Uuid::from_u128(0x1_0000_0000 + u128::try_from(newer / OF_REQUEST).unwrap())
     }
 
-    /// The session of the event that so many are newer than, if it belongs to one.
+    /// Returns the break-glass session id, if any, of the event that has `newer_count` newer events.
     pub fn session(newer: i64) -> Option<Uuid> {
         (newer % SESSION_EVERY < OF_SESSION)
             .then(|| Uuid::from_u128(0x2_0000_0000 + u128::try_from(newer / SESSION_EVERY).unwrap()))
@@ -117,7 +115,7 @@ fn happening(newer: i64) -> Happening {
     }
 }
 
-/// Lets PostgreSQL know what there is, as it does by itself after a while.
+/// Updates PostgreSQL's planner statistics, as autovacuum eventually would.
 async fn analyze(tx: &Tx) {
     if tx.get_database_backend() == DatabaseBackend::Postgres {
         tx.execute_unprepared("ANALYZE").await.unwrap();

@@ -1,6 +1,6 @@
-//! How long an organization keeps payloads, and removing those that it no longer keeps.
+//! Payload retention: an organization's setting, and the removal of expired payloads.
 //!
-//! A worker asks for a piece of what is outdated, exports it if the installation wants that, and removes it.
+//! A worker fetches a batch of expired payloads, exports it if the server is configured to, and then removes it.
 
 use crate::audit::signing_key;
 use crate::store::{events, organizations, retention as store};
@@ -15,13 +15,9 @@ use governance::wire::privacy::Retention;
 use governance::{Permission, Timestamp};
 use sha2::{Digest, Sha256};
 
-/// How many payloads are removed at once.
 const PIECE: u64 = 500;
 
-/// What the caller's organization chose.
-///
-/// # Errors
-/// A missing scope.
+/// Returns the retention setting of the caller's organization.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -30,10 +26,7 @@ pub async fn show(system: &System, caller: &Caller) -> Result<Retention, Error> 
     store::show(&tx, caller.organization).await
 }
 
-/// Changes it. Needs `organization.manage`.
-///
-/// # Errors
-/// A missing permission, [`Error::Invalid`] with the fields of [`Retention`].
+/// Changes the retention setting. Requires `organization.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, wanted: Retention) -> Result<Retention, Error> {
     let tx = system.store.write_as(caller).await?;
@@ -51,16 +44,16 @@ pub async fn change(system: &System, caller: &Caller, wanted: Retention) -> Resu
     Ok(after)
 }
 
-/// Payloads that an organization no longer keeps.
+/// A batch of one organization's payloads that are past the retention period.
 #[derive(Clone, Debug)]
 pub struct Outdated {
     pub organization: OrganizationRef,
     months: u32,
-    /// The requests, each with its number and the digest of its payload.
+    /// The id, number and payload digest of each request.
     requests: Vec<(RequestId, i64, String)>,
 }
 
-/// The next piece of what is outdated, in any organization; `None` where nothing is.
+/// Returns the next batch of expired payloads from any organization, or `None` if there are none.
 #[tracing::instrument(skip_all)]
 pub async fn outdated(system: &System) -> Result<Option<Outdated>, Error> {
     let tx = system.store.read().await?;
@@ -75,44 +68,45 @@ pub async fn outdated(system: &System) -> Result<Option<Outdated>, Error> {
     Ok(None)
 }
 
-/// From when on payloads are kept; `None` for all.
+/// Returns the time before which payloads have expired, or `None` if they never expire (`months` is 0).
 fn since(now: Timestamp, months: u32) -> Option<Timestamp> {
     now.checked_sub_months(Months::new(months)).filter(|_| months > 0)
 }
 
 impl Outdated {
-    /// A name for the file of the export: "countersign-payloads-acme-1-500.jsonl", by the first request and the last.
+    /// Returns the export's file name, with the lowest and highest request number:
+    /// "countersign-payloads-acme-1-500.jsonl".
     pub fn file_name(&self) -> String {
         let numbers = || self.requests.iter().map(|(_, number, _)| *number);
         let (first, last) = (numbers().min().unwrap_or_default(), numbers().max().unwrap_or_default());
         format!("countersign-payloads-{}-{first}-{last}.jsonl", self.organization.slug)
     }
 
-    /// An export of them.
+    /// Starts an export of these payloads.
     pub fn export(&self) -> Export<'_> {
         Export { outdated: self, next: 0, hash: Sha256::new() }
     }
 }
 
-/// An export that is being read: a line for each payload, and a last one that signs them.
+/// A streaming export: one JSON line per payload, then a line with a signature over all of them.
 #[derive(Debug)]
 pub struct Export<'a> {
     outdated: &'a Outdated,
     next: usize,
+    /// The running hash of the lines returned so far.
     hash: Sha256,
 }
 
 impl Export<'_> {
-    /// The next line; `None` at the end. It's empty where another process removed the payload.
+    /// Returns the next line, or `None` at the end. The line is empty if another process has removed the payload.
     ///
-    /// # Errors
-    /// [`Error::Conflict`] where there is no key to sign with.
+    /// Fails with [`Error::Conflict`] if there is no signing key.
     pub async fn next(&mut self, system: &System) -> Result<Option<String>, Error> {
         let Outdated { organization, requests, .. } = self.outdated;
         let line = match requests.get(self.next) {
-            // One at a time, since they can be large.
+            // Payloads can be large, so load one at a time.
             Some((request, number, digest)) => {
-                // The stored text is JSON already. Read and written again, large numbers would lose digits.
+                // Embed the stored JSON as it is. Parsing and serializing it again would round large numbers.
                 let line = |payload: String| {
                     let about = format!("\"request\":\"{request}\",\"number\":{number},\"digest\":\"{digest}\"");
                     format!("{{{about},\"payload\":{payload}}}\n")
@@ -132,7 +126,7 @@ impl Export<'_> {
     }
 }
 
-/// Removes these payloads, and tells of it in the audit log.
+/// Removes the payloads and records that in the audit log.
 #[tracing::instrument(skip_all)]
 pub async fn remove(system: &System, outdated: &Outdated) -> Result<(), Error> {
     let Outdated { organization, months, requests } = outdated;

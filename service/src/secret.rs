@@ -1,19 +1,19 @@
-//! Secrets that are handed out once and kept as hashes.
+//! Generates secrets and hashes them for storage. Secrets are shown once, and only their hashes are stored.
 
 use rand::distr::{Alphanumeric, SampleString};
 use sha2::{Digest, Sha256};
 
-/// A new secret: 32 letters and digits, 190 bits.
+/// Generates a secret of 32 letters and digits (190 bits).
 pub fn random() -> String {
     Alphanumeric.sample_string(&mut rand::rng(), 32)
 }
 
-/// 32 random bytes: a key.
+/// Generates a random 32-byte key.
 pub fn key() -> [u8; 32] {
     rand::random()
 }
 
-/// What is kept of a secret. A fast hash suffices, since nobody can try 190 bits.
+/// Returns the hash to store for a secret. A fast hash is enough, because 190 bits can't be brute-forced.
 pub fn fingerprint(secret: &str) -> String {
     hex::encode(Sha256::digest(secret))
 }

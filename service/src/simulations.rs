@@ -1,4 +1,4 @@
-//! What would happen if somebody asked for an action. Nothing is written.
+//! Simulates a request to show what would happen. Nothing is written.
 
 use crate::blocking::blocking;
 use crate::store::{Tx, facts, requests};
@@ -9,27 +9,21 @@ use governance::wire::directory::TokenScope;
 use governance::wire::simulations::{SimulationBody, SimulationView};
 use governance::{Facts, Permission};
 
-/// Tries a request and reviews on it. Needs `requests.open` or `policies.manage`.
-///
-/// # Errors
-/// [`Error::Invalid`] with every field that cannot be accepted.
+/// Simulates a request and its reviews. Requires `requests.open` or `policies.manage`.
 #[tracing::instrument(skip_all)]
 pub async fn simulate(system: &System, caller: &Caller, body: SimulationBody) -> Result<SimulationView, Error> {
     let tx = system.store.read().await?;
     authorize(&tx, caller).await?;
-    // What is tried is not done in anybody's session: those of now say nothing about another time.
+    // Ignore break-glass sessions: the current ones don't apply to a simulated time.
     let facts = Facts { sessions: Sessions::default(), ..facts::load(&tx, caller.organization).await? };
     drop(tx);
     let (member, now) = (caller.member, system.now());
-    // The smallest set that would finish it may take a while to find.
+    // Finding the smallest set of approvers that completes the request can be slow.
     let work = move || Ok(SimulationView::of(&body.check(&facts, member, now)?, &facts));
     blocking(work).await?
 }
 
-/// What an earlier request asked for, to be tried again. Needs what [`simulate`] needs.
-///
-/// # Errors
-/// Request not found.
+/// Builds the input of a simulation from an existing request. Requires the same permissions as [`simulate`].
 #[tracing::instrument(skip_all)]
 pub async fn of_request(system: &System, caller: &Caller, id: RequestId) -> Result<SimulationBody, Error> {
     let tx = system.store.read().await?;

@@ -1,6 +1,6 @@
-//! Finding anything by its number or a few words.
+//! Global search, by request number or by words.
 //!
-//! Requests are found as in their lists. Everything else is among the facts that are in memory already.
+//! Requests are searched with the text filter of request lists. Everything else is searched in the cached facts.
 
 mod words;
 
@@ -17,13 +17,13 @@ use governance::{Facts, Place};
 
 pub use words::Words;
 
-/// How many of a kind are found at most.
+/// The maximum number of results of each kind, such as requests or members.
 pub const MOST: usize = 8;
 
-/// What was found, the best of each kind first.
+/// The results of a search, grouped by kind. All but the requests are sorted by name.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Found {
-    /// The one with the number that was looked for, and then the newest.
+    /// The request whose number was searched for, if any, followed by the newest matches.
     pub requests: Vec<RequestView>,
     pub policies: Vec<(TemplateId, String)>,
     pub members: Vec<FoundMember>,
@@ -32,7 +32,7 @@ pub struct Found {
     pub places: Vec<(Place, String)>,
 }
 
-/// A member that was found.
+/// A member who matches a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FoundMember {
     pub id: MemberId,
@@ -41,11 +41,10 @@ pub struct FoundMember {
     pub active: bool,
 }
 
-/// How long what is looked for can be, in characters.
 const TEXT_MOST: usize = 200;
 
-/// Everything that has all words of a text: requests in their action, target, reason and requester, all else in its names. Every
-/// member sees what it finds.
+/// Finds everything that contains all words of `text`. Requests match on their action, target, reason and requester,
+/// and everything else on its names. All members get the same results.
 #[tracing::instrument(skip_all)]
 pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Found, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -72,7 +71,7 @@ pub async fn search(system: &System, caller: &Caller, text: &str) -> Result<Foun
     Ok(Found { requests, ..among(&facts, &words) })
 }
 
-/// The number of a request that a text stands for: `48` or `#48`.
+/// Parses `48` or `#48` as a request number.
 fn number(text: &str) -> Option<i64> {
     let text = text.trim();
     text.strip_prefix('#').unwrap_or(text).parse().ok()
@@ -82,7 +81,7 @@ fn among(facts: &Facts, words: &Words) -> Found {
     let Facts { roster, directory, policies, .. } = facts;
     let policies = policies.policies.iter().map(|policy| (policy.id, policy.template.name.clone()));
     let members = roster.members().filter(|member| words.are_in_any(&[&member.name, &member.email]));
-    // Those who left come last.
+    // Inactive members come last.
     let members = best(members, |member| (!member.active, member.name.clone()));
     let members = members.into_iter().map(|member| FoundMember {
         id: member.id,
@@ -100,7 +99,7 @@ fn among(facts: &Facts, words: &Words) -> Found {
     }
 }
 
-/// The resources of which any name has the words.
+/// Returns the projects, environments and clusters whose names and aliases contain all words.
 fn places(directory: &Directory, words: &Words) -> Vec<(Place, String)> {
     let projects = directory.projects().map(|project| (Place::Project(project.id), project.name.as_str()));
     let clusters = directory.clusters().map(|cluster| (Place::Cluster(cluster.id), cluster.name.as_str()));
@@ -113,7 +112,8 @@ fn places(directory: &Directory, words: &Words) -> Vec<(Place, String)> {
     named.collect()
 }
 
-/// The first ones by a key.
+/// Sorts the matches and keeps the first [`MAX_RESULTS_PER_KIND`]. `key` returns whether a match sorts last, and its
+/// name.
 fn best<T>(found: impl Iterator<Item = T>, key: impl Fn(&T) -> (bool, String)) -> Vec<T> {
     let mut found: Vec<T> = found.collect();
     found.sort_by_cached_key(|one| {

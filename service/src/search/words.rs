@@ -1,28 +1,26 @@
-//! Matching the words of a search against names.
+//! Matches search terms against text.
 
 use governance::names;
 
-/// The words that someone looks for.
+/// The normalized words of a search query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Words(Vec<String>);
 
 impl Words {
-    /// The words of a text.
     pub fn of(text: &str) -> Self {
         Self(names::search_key(text).split(' ').filter(|word| !word.is_empty()).map(str::to_owned).collect())
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Whether a text has all of them, in any order.
+    /// Whether `text` contains all terms, in any order.
     pub fn are_in(&self, text: &str) -> bool {
         self.are_in_key(&names::search_key(text))
     }
 
-    /// Whether each of them is in one of these texts. Plain texts aren't copied, so this suits thousands of them.
+    /// Whether each term occurs in at least one of `texts`. ASCII text isn't copied, so thousands of calls are cheap.
     pub fn are_in_any(&self, texts: &[&str]) -> bool {
         if !texts.iter().all(|text| text.is_ascii()) {
             return self.are_in(&texts.join(" "));

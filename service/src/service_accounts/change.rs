@@ -1,4 +1,4 @@
-//! Changing a service account.
+//! Updates a service account.
 
 use super::{checked, may_give, subject, view, writing};
 use crate::store::service_accounts::{self as store, Account};
@@ -9,11 +9,8 @@ use governance::ids::MemberId;
 use governance::people::Roster;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 
-/// Changes a service account. Its API tokens follow its scopes, and don't work while it's inactive. It's never deleted,
-/// since the history names it.
-///
-/// # Errors
-/// [`Error::NotFound`]; as [`super::create`].
+/// Updates a service account. Its API tokens follow its scopes, and don't work while it's inactive. Service accounts
+/// are never deleted, because the history refers to them.
 #[tracing::instrument(skip_all)]
 pub async fn change(
     system: &System,
@@ -24,7 +21,7 @@ pub async fn change(
     let (tx, roster) = writing(system, caller).await?;
     let before = store::find(&tx, caller.organization, id).await?;
     let after = checked(before.clone(), body, &roster)?;
-    // What an inactive one has is worth nothing yet.
+    // An inactive account's scopes have no effect, so reactivating it grants all of them again.
     let new = after.scopes.iter().copied().filter(|scope| !before.active || !before.scopes.contains(scope));
     if after.active {
         may_give(caller, &new.collect::<Vec<_>>(), &roster)?;
@@ -41,7 +38,7 @@ pub async fn change(
     Ok(view)
 }
 
-/// What there is to tell of a change.
+/// Describes each difference for the audit log.
 fn changes(before: &Account, after: &Account, roster: &Roster) -> Vec<String> {
     let name = &after.name;
     let mut changes = Vec::new();

@@ -1,4 +1,5 @@
-//! The ids behind names at GitHub and GitLab. A name can pass to a stranger, so each keeps the id from its first ID token.
+//! Pins GitHub and GitLab names to their ids. A stranger can take over a name, so each name stays tied to the id in its
+//! first ID token.
 
 use super::{authorize, writing};
 use crate::store::{Tx, code_host_ids as store, events, organizations};
@@ -20,15 +21,12 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<CodeHostIdView
     Ok(all)
 }
 
-/// Deletes an id and returns it. The next job under its name sets a new one.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Deletes a pinned id and returns it. The next job with that name pins a new one.
 #[tracing::instrument(skip_all)]
 pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHostIdView, Error> {
     let (tx, roster) = writing(system, caller).await?;
     let old = store::delete(&tx, caller.organization, id).await?;
-    // A member is named as one, so that an erasure finds them.
+    // Record a member's name as a member event, so that an erasure finds it.
     let (subject, happening) = match roster.member_at(old.host, &old.name).filter(|_| old.kind == NameKind::Actor) {
         Some(member) => {
             let change = t!(tokens.reset_member_id, host = old.host.title(), name = member.name);
@@ -45,10 +43,9 @@ pub async fn reset(system: &System, caller: &Caller, id: Uuid) -> Result<CodeHos
     Ok(old)
 }
 
-/// Stores the ids of a job's owner and starter, or compares them with the stored ones.
+/// Pins the ids of a job's repository owner and actor, or compares them with the pinned ones.
 ///
-/// # Errors
-/// [`Error::IdToken`] if one differs or is missing.
+/// Fails with [`Error::IdToken`] if a pinned id differs or is missing from the claims.
 pub(super) async fn check(
     tx: &Tx,
     organization: OrganizationId,

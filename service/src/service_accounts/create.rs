@@ -1,4 +1,4 @@
-//! Making a service account.
+//! Creates a service account.
 
 use super::{blank, checked, may_give, subject, view, writing};
 use crate::store::idempotency::{once, recall, remember};
@@ -8,10 +8,7 @@ use governance::event::Happening;
 use governance::ids::MemberId;
 use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView};
 
-/// Makes a service account, without any API token.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`ServiceAccountBody`]; a missing permission, also one that a scope carries.
+/// Creates a service account without API tokens. The caller needs every permission that its scopes carry.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,

@@ -1,4 +1,4 @@
-//! API tokens for jobs that prove who they are with an ID token. Whether that is genuine, the server found out before.
+//! Exchanges a CI job's ID token for an API token. The server has already verified the ID token's signature.
 
 use super::code_host_ids;
 use crate::secret::fingerprint;
@@ -15,18 +15,17 @@ use governance::{Timestamp, names};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-/// How long an API token for a job lasts at least. Waiting for people takes longer than an ID token lasts.
+/// The minimum lifetime of a job's API token. Waiting for approvals takes longer than an ID token lasts.
 const LEAST: TimeDelta = TimeDelta::hours(1);
 
-/// Counts a failed attempt to get an API token for a job, from a network address. People's logins are counted apart.
+/// Counts a failed token exchange against the rate limit of an IP address. Logins of people have a separate limit.
 ///
-/// # Errors
-/// [`Error::TooMany`] attempts.
+/// Fails with [`Error::TooMany`] once the limit is reached.
 pub fn attempt(system: &System, address: IpAddr) -> Result<(), Error> {
     system.attempts().by_job(address)
 }
 
-/// Whether a service account trusts ID tokens of an issuer. Nothing is fetched from any other.
+/// Whether any service account trusts ID tokens from `issuer`. The server fetches keys only from trusted issuers.
 #[tracing::instrument(skip_all)]
 pub async fn trusts(system: &System, issuer: &str) -> Result<bool, Error> {
     let tx = system.store.read().await?;
@@ -34,7 +33,7 @@ pub async fn trusts(system: &System, issuer: &str) -> Result<bool, Error> {
     Ok(all.iter().any(|(token, _)| token.pipeline.as_ref().is_some_and(|pipeline| pipeline.is_issued_by(issuer))))
 }
 
-/// Which service account a job asks for, where several trust it.
+/// Selects a service account if several trust the same job.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Wanted<'a> {
     /// The organization, by slug or id.
@@ -43,12 +42,12 @@ pub struct Wanted<'a> {
     pub service_account: Option<&'a str>,
 }
 
-/// Gives a job an API token of the service account that trusts it: the `wanted` one, or the only one. The claims are those
-/// of a genuine ID token that lasts until `until`. Each is taken once.
+/// Issues an API token to a job, for the `requested` service account or the only one that trusts the job. `claims` must
+/// come from a verified ID token that expires at `until`. Each ID token works once.
 ///
-/// # Errors
-/// [`Error::IdToken`] where none trusts it, a name in it has another id, or the ID token was taken before; [`Error::Invalid`] with the field
-/// `organization` or `serviceAccount` where several do.
+/// Fails with [`Error::IdToken`] if no service account trusts the job, a name in the claims is pinned to another id, or
+/// the ID token was already used. Fails with [`Error::Invalid`] on `organization` or `serviceAccount` if several trust
+/// the job.
 #[tracing::instrument(skip_all)]
 pub async fn sign_in(
     system: &System,
@@ -90,7 +89,7 @@ pub async fn sign_in(
     })
 }
 
-/// The token that a job gets, the name of its service account, and who started the job.
+/// Finds the token that trusts a job. Also returns its service account's name and the names of the job's starter.
 async fn trusting(
     tx: &Tx,
     claims: &JobClaims,
@@ -112,7 +111,7 @@ async fn trusting(
             found.push((token, name, started_by));
         }
     }
-    // Before the service account is looked at: another organization can have one with the same name.
+    // Check this before filtering by service account, because another organization can have one with the same name.
     let organizations: BTreeSet<_> = found.iter().map(|(token, ..)| token.organization).collect();
     if organizations.len() > 1 {
         let says = t!(tokens.several_organizations);

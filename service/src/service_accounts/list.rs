@@ -1,4 +1,4 @@
-//! The service accounts of an organization.
+//! Lists and shows an organization's service accounts.
 
 use super::{authorize, view};
 use crate::store::{facts, service_accounts as store, tokens};
@@ -9,10 +9,7 @@ use governance::wire::Ref;
 use governance::wire::directory::TokenScope;
 use governance::wire::service_accounts::ServiceAccountView;
 
-/// Every service account by name, active or not.
-///
-/// # Errors
-/// A missing permission.
+/// Returns all service accounts, including inactive ones, sorted by name.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ServiceAccountView>, Error> {
     let tx = system.store.read().await?;
@@ -23,10 +20,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<ServiceAccount
     Ok(accounts.into_iter().map(|account| view(account, &tokens, &roster, system)).collect())
 }
 
-/// The names of all, sorted, active or not. Every member can read them, as those of people.
-///
-/// # Errors
-/// A missing scope.
+/// Returns the sorted names of all service accounts, including inactive ones. Every member can read them.
 #[tracing::instrument(skip_all)]
 pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> {
     caller.scope(TokenScope::RequestsRead)?;
@@ -38,10 +32,7 @@ pub async fn names(system: &System, caller: &Caller) -> Result<Vec<Ref>, Error> 
     Ok(all)
 }
 
-/// One service account.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Returns one service account with its tokens.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: MemberId) -> Result<ServiceAccountView, Error> {
     let tx = system.store.read().await?;

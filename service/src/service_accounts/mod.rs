@@ -1,11 +1,11 @@
-//! Service accounts: pipelines act as them, so that they go on when a person leaves.
+//! Service accounts: identities for pipelines, which keep working when a person leaves.
 //!
-//! A service account is no person: it has no login, never approves and never starts break-glass, and no one is notified
-//! through it. It may do what its scopes say, with requests that it opened itself. The member who started a job counts as
-//! the requester: see [`crate::requests::open`]. A job gets a secret by [`job`], where the service account trusts it.
+//! A service account has no login, never approves, never starts break-glass and gets no notifications. It can do what
+//! its scopes allow, on requests that it opened itself. The member who started a job counts as the requester: see
+//! [`crate::requests::open`]. A trusted job gets its secret from [`job`].
 //!
-//! Whoever has a secret of a service account can open requests in the name of others, as who invites members could. So
-//! managing them takes `members.manage` besides `tokens.manage`.
+//! Anyone with a service account's secret can open requests in other people's names, as can anyone who invites members.
+//! So managing service accounts requires `members.manage` as well as `tokens.manage`.
 
 mod change;
 pub mod code_host_ids;
@@ -31,7 +31,7 @@ use governance::wire::service_accounts::{ServiceAccountBody, ServiceAccountView}
 use governance::{FieldErrors, Permission};
 use std::collections::BTreeSet;
 
-/// A transaction that changes service accounts.
+/// Begins a write transaction, checks that the caller can manage service accounts, and loads the roster.
 async fn writing(system: &System, caller: &Caller) -> Result<(Tx, Roster), Error> {
     let tx = system.store.write_as(caller).await?;
     authorize(&tx, caller).await?;
@@ -44,7 +44,7 @@ async fn authorize(tx: &Tx, caller: &Caller) -> Result<(), Error> {
     tx.authorize(caller, Permission::TokensManage).await
 }
 
-/// The service account as the body wants it.
+/// Validates `body` and returns the service account `before` with the body's values applied.
 fn checked(before: Account, body: &ServiceAccountBody, roster: &Roster) -> Result<Account, FieldErrors> {
     let mut errors = FieldErrors::default();
     let name = input::name(&mut errors, "name", &body.name);
@@ -72,7 +72,7 @@ fn checked(before: Account, body: &ServiceAccountBody, roster: &Roster) -> Resul
     errors.or(Account { name, team, scopes: scopes.into_iter().collect(), active: body.active, ..before })
 }
 
-/// No one gives a service account what they can't do themselves.
+/// Checks that the caller's token has all of `scopes`, and that the caller has the permissions they carry.
 pub(crate) fn may_give(caller: &Caller, scopes: &[TokenScope], roster: &Roster) -> Result<(), Error> {
     if let Some(acting) = &caller.token
         && scopes.iter().any(|scope| !acting.scopes.contains(scope))
@@ -86,7 +86,7 @@ pub(crate) fn may_give(caller: &Caller, scopes: &[TokenScope], roster: &Roster) 
     lacking.map_or(Ok(()), |lacking| Err(Error::Forbidden(lacking)))
 }
 
-/// The service account as the doors show it, with those of these tokens that are its own and not revoked.
+/// Builds the view of a service account, including its unrevoked tokens from `tokens`.
 fn view(account: Account, tokens: &[Token], roster: &Roster, system: &System) -> ServiceAccountView {
     let own = tokens.iter().filter(|token| token.owner == account.id && token.revoked_at.is_none());
     ServiceAccountView {
@@ -100,12 +100,12 @@ fn view(account: Account, tokens: &[Token], roster: &Roster, system: &System) ->
     }
 }
 
-/// What its events are about.
+/// Returns the subject of audit events about a service account.
 fn subject(name: &str) -> String {
     t!(subjects.service_account, name)
 }
 
-/// A new one with nothing in it.
+/// Returns an active service account with a new id and no name, team or scopes.
 fn blank(system: &System) -> Account {
     Account {
         id: system.new_id::<MemberId>(),

@@ -1,4 +1,4 @@
-//! The API tokens of a service account: with a secret, or for jobs that prove who they are.
+//! Issues a service account's API tokens: tokens with a secret, and tokens that trust a pipeline's ID tokens.
 
 use super::{may_give, subject, writing};
 use crate::store::idempotency::{once, recall, remember};
@@ -17,12 +17,10 @@ use governance::wire::service_accounts::AccountTokenBody;
 use governance::{FieldErrors, Timestamp};
 use messages::outgoing::Endpoint;
 
-/// Issues an API token of a service account, with its scopes.
+/// Issues an API token with the service account's scopes. The caller needs every permission that the scopes carry.
 ///
-/// # Errors
-/// [`Error::NotFound`]; [`Error::Invalid`] with the fields of [`AccountTokenBody`]; a missing permission, also one that a
-/// scope carries; [`Error::Conflict`] where the service account is inactive, or the key issued one before, since its
-/// secret can't be shown again.
+/// Fails with [`Error::Conflict`] if the service account is inactive, or if the idempotency key has already issued a
+/// token, whose secret can't be shown again.
 #[tracing::instrument(skip_all)]
 pub async fn issue(
     system: &System,
@@ -55,11 +53,8 @@ pub async fn issue(
     .await
 }
 
-/// Lets a service account trust the jobs of a pipeline: each gets a secret of the token for its ID token
-/// ([`super::job`]). Revoking the token ends that.
-///
-/// # Errors
-/// As [`issue`], with the fields of [`NewPipelineBody`].
+/// Makes a service account trust a pipeline, whose jobs can then exchange their ID tokens for secrets ([`super::job`]).
+/// The trust is stored as a token, and ends when that token is revoked. Requires the same permissions as [`issue`].
 #[tracing::instrument(skip_all)]
 pub async fn trust_pipeline(
     system: &System,
@@ -77,11 +72,11 @@ pub async fn trust_pipeline(
             return Ok(token.view(&roster, system.now()));
         }
         let pipeline = body.check()?;
-        // Its keys are fetched from there.
+        // The server fetches keys from the issuer, so the egress rules apply.
         Endpoint::check("issuer", &pipeline.issuer, system.egress())?;
         may_issue(&tx, caller, &account, None, &roster).await?;
         let says = pipeline.says();
-        // No one knows this secret, so it opens nothing.
+        // The secret is discarded, so no one can authenticate with it.
         let plain = token(system, caller.organization, id, says.clone(), &new_secret(), account.scopes, None);
         let token = Token { prefix: String::new(), pipeline: Some(pipeline), ..plain };
         kept::insert(&tx, &token).await?;
@@ -95,7 +90,7 @@ pub async fn trust_pipeline(
     .await
 }
 
-/// As [`trust_pipeline`], for the jobs of all events.
+/// Like [`trust_pipeline`], but trusts the pipeline's jobs whichever event triggered them.
 #[tracing::instrument(skip_all)]
 pub async fn trust(
     system: &System,
@@ -107,7 +102,7 @@ pub async fn trust(
     trust_pipeline(system, caller, id, body.into(), key).await
 }
 
-/// Whether the caller may have the power of the service account.
+/// Checks that the service account is active, and that its new token grants no more access than the caller has.
 async fn may_issue(
     tx: &Tx,
     caller: &Caller,

@@ -1,4 +1,4 @@
-//! One-time links that belong to a login; only the hashes of their secrets.
+//! One-time links for a login, such as password resets. Only the hashes of their secrets are stored.
 
 use super::{Tx, entities::account_links};
 use crate::Error;
@@ -8,14 +8,13 @@ use governance::ids::{LoginId, MemberId};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 use uuid::Uuid;
 
-/// What a link is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
     /// Choosing a new password.
     Password,
-    /// Verifying an email address, which the login then has.
+    /// Verifying an email address, which then becomes the login's address.
     Email,
-    /// Logging in, where no provider works.
+    /// Logging in when no single sign-on provider works.
     Login,
 }
 
@@ -29,18 +28,17 @@ impl Purpose {
     }
 }
 
-/// A link as it is kept.
+/// A stored one-time link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
     pub login: LoginId,
-    /// The address that it was mailed to; absent for one that someone passes on.
+    /// The address that the link was mailed to. `None` if someone hands the link over instead.
     pub email: Option<String>,
-    /// The member who made it for someone else.
+    /// The member who created the link for someone else.
     pub made_by: Option<MemberId>,
     pub expires_at: Timestamp,
 }
 
-/// Adds a link.
 pub async fn insert(tx: &Tx, purpose: Purpose, link: &Link, hash: &str, now: Timestamp) -> Result<(), Error> {
     let row = account_links::ActiveModel {
         id: Set(Uuid::now_v7()),
@@ -56,14 +54,14 @@ pub async fn insert(tx: &Tx, purpose: Purpose, link: &Link, hash: &str, now: Tim
     Ok(())
 }
 
-/// The same in the place of the login's older ones for this purpose.
+/// Inserts a link and deletes the login's older links with the same purpose.
 pub async fn replace(tx: &Tx, purpose: Purpose, link: &Link, hash: &str, now: Timestamp) -> Result<(), Error> {
     let older = account_links::Entity::delete_many().filter(C::LoginId.eq(link.login.0));
     older.filter(C::Purpose.eq(purpose.key())).exec(&**tx).await?;
     insert(tx, purpose, link, hash, now).await
 }
 
-/// The link with a secret of this hash, unless it has expired.
+/// Finds an unexpired link by the hash of its secret.
 pub async fn find(tx: &Tx, purpose: Purpose, hash: &str, now: Timestamp) -> Result<Option<Link>, Error> {
     let query = account_links::Entity::find()
         .filter(C::SecretHash.eq(hash))
@@ -77,19 +75,17 @@ pub async fn find(tx: &Tx, purpose: Purpose, hash: &str, now: Timestamp) -> Resu
     }))
 }
 
-/// Uses a link up; tells whether it was there.
+/// Deletes a link so that it works only once. Returns whether it existed.
 pub async fn take(tx: &Tx, purpose: Purpose, hash: &str) -> Result<bool, Error> {
     let its = account_links::Entity::delete_many().filter(C::SecretHash.eq(hash));
     Ok(its.filter(C::Purpose.eq(purpose.key())).exec(&**tx).await?.rows_affected == 1)
 }
 
-/// Ends every link of a login.
 pub async fn delete_of(tx: &Tx, login: LoginId) -> Result<(), Error> {
     account_links::Entity::delete_many().filter(C::LoginId.eq(login.0)).exec(&**tx).await?;
     Ok(())
 }
 
-/// Removes what has expired.
 pub async fn delete_expired(tx: &Tx, now: Timestamp) -> Result<(), Error> {
     account_links::Entity::delete_many().filter(C::ExpiresAt.lte(now)).exec(&**tx).await?;
     Ok(())

@@ -12,31 +12,31 @@ use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use uuid::Uuid;
 
-/// What a mail is about.
+/// The kind of an account mail, with the data needed to compose it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "about", rename_all = "snake_case")]
 pub enum About {
-    /// Someone entered the address because they forgot their password. Whether it has a login is looked up when the mail is
-    /// written.
+    /// Someone requested a password reset for the address. Its login, if any, is looked up when the mail is composed.
     PasswordReset,
     PasswordChanged,
-    /// Whether the address belongs to the holder of the login.
+    /// Asks the login's owner to confirm that the address is theirs.
     VerifyAddress,
-    /// The login has another address now.
+    /// The login's email address was changed.
     AddressChanged {
+        /// The new address.
         to: String,
     },
-    /// Someone logged in with a browser that was not known.
+    /// Someone logged in from an unknown browser.
     NewLogin {
-        /// The browser, in words.
+        /// A readable description of the browser.
         browser: String,
         address: IpAddr,
     },
     /// Someone changed or used the second factor of the login, or entered a wrong code.
     SecondFactor {
-        /// What happened, in a few words.
+        /// A short headline for the event.
         title: String,
-        /// What someone did, as the audit log says it.
+        /// The action, in the audit log's wording.
         did: String,
     },
     /// Someone linked an account at this provider to the login.
@@ -49,20 +49,20 @@ pub enum About {
     },
 }
 
-/// A mail as it is kept.
+/// A queued account mail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AccountMail {
     pub id: Uuid,
-    /// Whose account it is about; absent where that is unknown.
+    /// The login that the mail concerns, if known.
     pub login: Option<LoginId>,
     pub address: String,
     pub about: About,
-    /// How many attempts were begun.
+    /// The number of attempts started.
     pub attempts: u32,
     pub created_at: Timestamp,
 }
 
-/// Puts a mail on its way, where mail goes out at all.
+/// Queues a mail. Does nothing if no mail server is configured.
 pub async fn enqueue(
     tx: &Tx,
     login: Option<LoginId>,
@@ -86,7 +86,7 @@ pub async fn enqueue(
     Ok(())
 }
 
-/// The same in the place of what waits for this address about the same: however often someone asks, one is kept.
+/// Queues a mail in place of any identical queued mail to the address, so repeated requests leave only one.
 pub async fn enqueue_alone(tx: &Tx, address: &str, about: &About, now: Timestamp) -> Result<(), Error> {
     let same =
         account_mails::Entity::delete_many().filter(C::Address.eq(address)).filter(C::About.eq(json::write(about)?));
@@ -141,7 +141,7 @@ pub async fn settle(tx: &Tx, id: Uuid, number: u32, attempted: Attempted) -> Res
     Ok(())
 }
 
-/// Removes a mail that is not needed any more.
+/// Deletes a mail that is no longer needed.
 pub async fn discard(tx: &Tx, id: Uuid) -> Result<(), Error> {
     account_mails::Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())

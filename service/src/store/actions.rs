@@ -1,4 +1,4 @@
-//! Actions that organizations define themselves.
+//! Stores the custom actions that organizations define.
 
 use super::entities::actions::{self as rows, Column as C};
 use super::{Tx, json};
@@ -9,7 +9,7 @@ use governance::ids::OrganizationId;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 
-/// All actions of an organization.
+/// Loads an organization's actions, including archived ones.
 pub(super) async fn read(tx: &Tx, organization: OrganizationId) -> Result<Actions, Error> {
     let rows = rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await?;
     let action = |row: rows::Model| -> Result<CustomAction, Error> {
@@ -22,7 +22,8 @@ pub(super) async fn read(tx: &Tx, organization: OrganizationId) -> Result<Action
     Ok(Actions::new(rows.into_iter().map(action).collect::<Result<Vec<_>, _>>()?))
 }
 
-/// The action of a request, and what it meant when that was opened: what is kept of it, which is nothing for a built-in one.
+/// Parses a request's action and the definition stored when the request was opened. Built-in actions store no
+/// definition.
 pub(super) fn meant(key: &str, definition: Option<&str>) -> Result<(Action, Definition), Error> {
     let action: Action = key.parse().or_internal()?;
     let definition = match definition {
@@ -32,7 +33,6 @@ pub(super) fn meant(key: &str, definition: Option<&str>) -> Result<(Action, Defi
     Ok((action, definition))
 }
 
-/// Adds an action.
 pub async fn insert(tx: &Tx, organization: OrganizationId, action: &CustomAction) -> Result<(), Error> {
     let row = rows::ActiveModel {
         organization_id: Set(organization.0),
@@ -45,7 +45,7 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, action: &CustomAction
     Ok(())
 }
 
-/// Gives an action another meaning. Its key stays.
+/// Updates an action's definition and payload schema. The key can't change.
 pub async fn update(tx: &Tx, organization: OrganizationId, action: &CustomAction) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::Definition, Expr::value(json::write(&action.definition)?))

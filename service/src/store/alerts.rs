@@ -1,5 +1,5 @@
-//! Alerts: events that members must see. They are written with the event, whoever's act it is, and
-//! nobody can switch them off.
+//! Alerts: events that members must see. They are written together with the event, regardless of the actor, and can't
+//! be turned off.
 
 use super::entities::{alerts, events};
 use super::{Tx, facts, log, mails};
@@ -14,7 +14,7 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Qu
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// Alerts those who must see what was just appended: each event with its id and sequence.
+/// Inserts the alerts for newly appended events, and queues their mails. Each event comes with its id and sequence.
 pub(super) async fn raise(
     tx: &Tx,
     organization: OrganizationId,
@@ -49,7 +49,7 @@ pub(super) async fn raise(
     mails::enqueue_alerts(tx, organization, &mailed).await
 }
 
-/// The caller's alerts below a sequence, the newest first; only those that are unread if wanted.
+/// Returns the caller's alerts with a sequence below `before`, newest first.
 pub async fn find(
     tx: &Tx,
     caller: &Caller,
@@ -71,7 +71,7 @@ pub async fn find(
     Ok(views.into_iter().map(|event| AlertView { read_at: read.get(&event.id).copied().flatten(), event }).collect())
 }
 
-/// Who was alerted of a session's events: of how many, and how many of these alerts are read.
+/// Returns each member who was alerted about a break-glass session, with their total and read alert counts.
 pub async fn of_session(
     tx: &Tx,
     organization: OrganizationId,
@@ -91,12 +91,12 @@ pub async fn of_session(
     Ok(rows.into_iter().map(|(id, alerts, read)| (MemberId(id), alerts.unsigned_abs(), read.unsigned_abs())).collect())
 }
 
-/// The caller's unread ones.
+/// Builds the query for the caller's unread alerts.
 pub(super) fn select_unread(caller: &Caller) -> sea_orm::Select<alerts::Entity> {
     own(caller).filter(C::ReadAt.is_null())
 }
 
-/// The events of a session of which the caller has unread alerts.
+/// Returns the events of a break-glass session for which the caller has unread alerts.
 pub async fn unread_of_session(tx: &Tx, caller: &Caller, session: BreakGlassSessionId) -> Result<Vec<EventId>, Error> {
     let ids: Vec<Uuid> = own(caller)
         .select_only()
@@ -109,9 +109,9 @@ pub async fn unread_of_session(tx: &Tx, caller: &Caller, session: BreakGlassSess
     Ok(ids.into_iter().map(EventId).collect())
 }
 
-/// Marks the caller's alerts of these events as read, or all up to a sequence.
+/// Marks the selected alerts of the caller as read.
 pub async fn mark_read(tx: &Tx, caller: &Caller, which: Which<'_>, now: Timestamp) -> Result<(), Error> {
-    // Other tabs of the reader count anew.
+    // Lets the caller's other tabs refresh their unread count.
     tx.changed(caller.organization);
     let update = alerts::Entity::update_many()
         .col_expr(C::ReadAt, Expr::value(now))
@@ -126,11 +126,11 @@ pub async fn mark_read(tx: &Tx, caller: &Caller, which: Which<'_>, now: Timestam
     Ok(())
 }
 
-/// Which alerts.
+/// The alerts to mark as read.
 #[derive(Clone, Copy, Debug)]
 pub enum Which<'a> {
     Events(&'a [EventId]),
-    /// Those of events up to this sequence.
+    /// The alerts of all events up to and including this sequence.
     Until(i64),
 }
 
@@ -138,7 +138,7 @@ fn own(caller: &Caller) -> sea_orm::Select<alerts::Entity> {
     alerts::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::OrganizationId.eq(caller.organization.0))
 }
 
-/// The ids of a session's events.
+/// Builds a subquery for the ids of a break-glass session's events.
 fn told_of(organization: OrganizationId, session: BreakGlassSessionId) -> sea_orm::sea_query::SelectStatement {
     events::Entity::find()
         .select_only()

@@ -1,4 +1,4 @@
-//! The files and command lines that approvals cover besides payloads.
+//! Stores the files and command line that a request's approvals cover in addition to its payload.
 
 use super::entities::bound_inputs as rows;
 use super::{Tx, json};

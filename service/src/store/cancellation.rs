@@ -1,10 +1,11 @@
-//! Steps that must finish even if the caller hangs up.
+//! Protects futures that must finish even if the client disconnects.
 
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use tokio::runtime::Handle;
 
-/// Runs `future` in place. If it's dropped halfway, it finishes in a task of its own, and its output is dropped there.
+/// Polls `future` in the current task. If dropped before completion, it finishes in a spawned task and its output is
+/// discarded.
 pub(super) fn run_to_completion<F>(future: F) -> impl Future<Output = F::Output>
 where
     F: Future<Output: Send> + Send + 'static,
@@ -18,7 +19,7 @@ impl<T: Send> Future for RunToCompletion<T> {
     type Output = T;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<T> {
-        // Taken out, so that a future that has finished or panicked isn't polled again on drop.
+        // Take the future out, so that one that has finished or panicked isn't polled again on drop.
         let Some(mut future) = self.0.take() else { return Poll::Pending };
         let poll = future.as_mut().poll(context);
         if poll.is_pending() {

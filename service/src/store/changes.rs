@@ -1,9 +1,8 @@
-//! Who follows an organization is told when something new was committed: by this process at once, by
-//! other processes on the same PostgreSQL database a moment later.
+//! Notifies subscribers when an organization changes: immediately for commits of this process, and shortly after for
+//! other processes on the same PostgreSQL database.
 //!
-//! Only that something changed is told, never what: whoever is told reads the log from where they
-//! were, so a message that is lost, late or told twice does no harm, and a slow look now and then
-//! makes up for one that never came.
+//! A notification only says that something changed. Subscribers then read the log from their last position, so a lost,
+//! late or duplicate notification is harmless. They also poll occasionally to make up for lost ones.
 
 use super::Store;
 use crate::{Error, OrInternal};
@@ -15,20 +14,20 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::broadcast::{Receiver, Sender};
 use uuid::Uuid;
 
-/// The channel of PostgreSQL that all processes listen to.
+/// The PostgreSQL notification channel that all processes listen to.
 const CHANNEL: &str = "countersign_changes";
 
-/// How many changes a follower may be behind before it is told only that there were some.
+/// The number of notifications that a subscriber can lag behind. After that, it only learns that something changed.
 const BEHIND: usize = 256;
 
-/// One process's announcements; cheap to clone.
+/// Broadcasts change notifications within one process. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Changes {
-    /// Of this process and of others; `None` where any organization may have changed.
+    /// Changes from all processes. `None` means that any organization can have changed.
     told: Sender<Option<OrganizationId>>,
-    /// Of this process alone, for the others.
+    /// Commits of this process, to be relayed to other processes.
     committed: Sender<OrganizationId>,
-    /// Tells this process's messages from others'.
+    /// Distinguishes this process's messages from those of other processes.
     process: Uuid,
 }
 
@@ -39,19 +38,19 @@ impl Default for Changes {
 }
 
 impl Changes {
-    /// Hears, from now on, of changes of an organization.
+    /// Subscribes to future changes of one organization.
     pub fn follow(&self, organization: OrganizationId) -> Following {
         Following { told: self.told.subscribe(), organization: Some(organization) }
     }
 
-    /// Follows the changes of all organizations.
+    /// Subscribes to future changes of all organizations.
     pub(crate) fn follow_all(&self) -> Following {
         Following { told: self.told.subscribe(), organization: None }
     }
 
-    /// Tells of a commit of this process.
+    /// Announces a commit of this process.
     pub(super) fn committed(&self, organization: OrganizationId) {
-        // Nobody may be listening.
+        // Sending only fails if there are no subscribers.
         let _ = self.told.send(Some(organization));
         let _ = self.committed.send(organization);
     }
@@ -60,7 +59,7 @@ impl Changes {
         format!("{}:{organization}", self.process)
     }
 
-    /// Tells of what another process said, unless it is an echo of this one's own message.
+    /// Forwards another process's message to local subscribers. Ignores echoes of this process's own messages.
     fn heard(&self, message: &str) {
         let Some((process, organization)) = message.split_once(':') else { return };
         if process != self.process.to_string()
@@ -71,22 +70,22 @@ impl Changes {
     }
 }
 
-/// One organization's changes.
+/// A subscription to the changes of one organization, or of all.
 #[derive(Debug)]
 pub struct Following {
     told: Receiver<Option<OrganizationId>>,
-    /// `None` for all.
+    /// `None` for all organizations.
     organization: Option<OrganizationId>,
 }
 
 impl Following {
-    /// Returns once something may have changed since the last call.
+    /// Waits until something can have changed since the last call.
     pub async fn changed(&mut self) {
         loop {
             match self.told.recv().await {
                 Ok(Some(other)) if self.organization.is_some_and(|own| own != other) => {}
                 Ok(_) | Err(RecvError::Lagged(_)) => return,
-                // The process ends; whoever waits is let go by other means.
+                // The process is shutting down, and the waiting task is stopped elsewhere.
                 Err(RecvError::Closed) => std::future::pending().await,
             }
         }
@@ -99,19 +98,16 @@ impl Following {
 }
 
 impl Store {
-    /// The announcements of this process.
+    /// Returns this process's change notifier.
     pub fn changes(&self) -> &Changes {
         &self.changes
     }
 
-    /// Tells other processes what this one commits, and hears what they do, until it fails or is
-    /// dropped. On SQLite, which one process serves, it has nothing to do and never returns.
+    /// Relays change notifications to and from other processes, until it fails or is dropped. After an error, call it
+    /// again: nothing is lost. On SQLite, which has only one process, it does nothing and never returns.
     ///
-    /// The others are told after the commit, on a connection apart: `NOTIFY` within a transaction
-    /// makes all commits of the database queue for one lock.
-    ///
-    /// # Errors
-    /// The database cannot be reached. Begin again; nothing is lost but time.
+    /// Notifications are sent after the commit, on a separate connection, because `NOTIFY` inside a transaction makes
+    /// all commits in the database queue for one lock.
     pub async fn relay(&self) -> Result<(), Error> {
         if self.database.get_database_backend() != DatabaseBackend::Postgres {
             return std::future::pending().await;
@@ -123,7 +119,7 @@ impl Store {
         let pool = self.database.get_postgres_connection_pool();
         let mut listener = PgListener::connect_with(pool).await.or_internal()?;
         listener.listen(CHANNEL).await.or_internal()?;
-        // Before it listened, and between two connections, anything may have been told.
+        // Notifications can have been missed before listening began, and during each reconnect.
         let _ = self.changes.told.send(None);
         loop {
             match listener.try_recv().await.or_internal()? {
@@ -142,7 +138,7 @@ impl Store {
                 Err(RecvError::Lagged(_)) => continue,
                 Err(RecvError::Closed) => return Ok(()),
             };
-            // What was committed meanwhile goes with it.
+            // Batch the commits that have arrived in the meantime.
             while let Ok(organization) = committed.try_recv() {
                 changed.insert(organization);
             }

@@ -1,4 +1,4 @@
-//! The ids that names at code hosts had in the first ID token.
+//! Stores the id that each GitHub or GitLab name had in its first ID token.
 
 use super::entities::code_host_ids::{Column as C, Entity, Model};
 use super::{Tx, json};
@@ -35,7 +35,7 @@ fn view(row: Model) -> Result<CodeHostIdView, Error> {
     })
 }
 
-/// Stores the id of a name, unless it has one. Returns the one that it has then. Of two jobs at once, the first wins.
+/// Stores the id of a name unless one is already stored, and returns the stored id. If two jobs race, the first wins.
 pub async fn pin(
     tx: &Tx,
     organization: OrganizationId,
@@ -65,10 +65,7 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<CodeHostI
     select(organization).all(&**tx).await?.into_iter().map(view).collect()
 }
 
-/// Deletes one, and returns it.
-///
-/// # Errors
-/// [`Error::NotFound`] also for another organization's.
+/// Deletes a pinned id and returns it.
 pub async fn delete(tx: &Tx, organization: OrganizationId, id: Uuid) -> Result<CodeHostIdView, Error> {
     let row = select(organization).filter(C::Id.eq(id)).one(&**tx).await?;
     let row = row.ok_or(Error::NotFound(t!(errors.code_host_id)))?;
@@ -76,7 +73,7 @@ pub async fn delete(tx: &Tx, organization: OrganizationId, id: Uuid) -> Result<C
     view(row)
 }
 
-/// Deletes the ids that a person had as the starter of jobs.
+/// Deletes the ids pinned to a person's names as the starter of jobs.
 pub(super) async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
     for row in select(organization).filter(C::Kind.eq(word(NameKind::Actor))).all(&**tx).await? {
         if person.started(&format!("{}:{}", row.host, row.name)) {

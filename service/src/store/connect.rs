@@ -1,4 +1,4 @@
-//! Connecting.
+//! Opens the connection pool and begins transactions.
 
 use super::cache::Caches;
 use super::cancellation::run_to_completion;
@@ -18,32 +18,29 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
 
-/// A pool of connections; cheap to clone.
+/// The database connection pool, with this process's caches. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Store {
     pub(super) database: DatabaseConnection,
-    /// SQLite has one writer at a time. Queueing here is fair, where its own lock is not.
+    /// Queues writers fairly. SQLite allows one writer at a time, and its own lock isn't fair.
     pub(super) turns: Turns,
     pub(super) changes: Changes,
-    /// Whether what is told is mailed, too.
+    /// Whether notifications are also sent by email.
     pub(super) mails: bool,
     pub(crate) caches: Caches,
-    /// Where this is for one page alone.
+    /// The shared read transaction, if this store serves a single page render.
     pub(super) page: Option<Page>,
-    /// Places for pages that keep their connection.
+    /// Limits the number of page renders that hold on to a connection.
     places: Arc<Semaphore>,
     pub(super) in_memory: bool,
     statements: Arc<AtomicU64>,
 }
 
-/// What a page reads in, if it has read something and found a place.
+/// The read transaction that all queries of one page render share. Empty until a read gets a permit.
 pub(super) type Page = Arc<Mutex<Option<(Tx, OwnedSemaphorePermit)>>>;
 
 impl Store {
-    /// Connects to `sqlite://path` (created if it is not there) or `postgres://…`.
-    ///
-    /// # Errors
-    /// The address is not understood, or the database cannot be reached.
+    /// Connects to `sqlite://path` or `postgres://…`. Creates the SQLite file if it's missing.
     pub async fn connect(url: &str) -> Result<Self, Error> {
         let mut options = ConnectOptions::new(url);
         let sqlite = url.starts_with("sqlite:");
@@ -62,18 +59,18 @@ impl Store {
                 .pragma("secure_delete", "ON")
                 // Otherwise each writer's savepoint goes to a temporary file.
                 .pragma("temp_store", "MEMORY")
-                // In KiB. Each connection has a cache of its own, and drops it whenever another one writes.
+                // In KiB. Each connection has its own cache, and drops it whenever another connection writes.
                 .pragma("cache_size", "-1024")
         });
-        // A commit or a statement that fails can end the transaction behind the driver's back: a full disk, a failing one.
-        // The driver then takes the connection for one within a transaction for ever, and nothing that is written
-        // through it lasts. Such a connection is closed, and another one opened.
+        // A failed commit or statement, such as on a full or failing disk, can end a transaction without the driver
+        // noticing. The driver then treats the connection as inside a transaction forever, and none of its writes
+        // persist. Replace such a connection.
         options.map_sqlx_sqlite_before_acquire(|connection, _| Box::pin(async { Ok(!connection.is_in_transaction()) }));
         options
             .map_sqlx_postgres_before_acquire(|connection, _| Box::pin(async { Ok(!connection.is_in_transaction()) }));
         let in_memory = url.contains(":memory:");
         if in_memory {
-            // Each connection to memory would be a database of its own.
+            // Each in-memory connection would get a separate database.
             options.max_connections(1).min_connections(1);
         }
         let mut database = open(&options).await.or_internal()?;
@@ -96,28 +93,26 @@ impl Store {
         })
     }
 
-    /// The same where what is told is mailed, too.
+    /// Returns a store that also sends notifications by email.
     #[must_use]
     pub(crate) fn with_mails(self) -> Self {
         Self { mails: true, ..self }
     }
 
-    /// Begins a write that has no [`Caller`](crate::Caller): for workers, accounts and the server's commands. Others use
-    /// [`Store::write_as`].
-    ///
-    /// # Errors
-    /// The database cannot be reached, or is locked for too long.
+    /// Begins a write transaction without a [`Caller`](crate::Caller), for workers, account operations and server
+    /// commands. Other writes use [`Store::write_as`].
     pub async fn write(&self) -> Result<Tx, Error> {
         self.begin_writing(Earlier::Shared).await
     }
 
-    /// The same for what may well fail: on SQLite, what others wrote before is on disk by then, and not undone with it.
+    /// Like [`Store::write`], for work that is likely to fail. On SQLite, it commits earlier writers' work first, so
+    /// that a failure can't roll that back.
     pub(super) async fn write_apart(&self) -> Result<Tx, Error> {
         self.begin_writing(Earlier::Committed).await
     }
 
     async fn begin_writing(&self, earlier: Earlier) -> Result<Tx, Error> {
-        // The page needs no second connection beside this one.
+        // End the page's read transaction, so that the page doesn't hold two connections.
         if let Some(page) = &self.page {
             *page.lock().await = None;
         }
@@ -133,10 +128,7 @@ impl Store {
         Ok(Tx::new(Statements::InTransaction(transaction), Purpose::Write(Some(turn)), self))
     }
 
-    /// A transaction that reads one consistent state.
-    ///
-    /// # Errors
-    /// The database cannot be reached.
+    /// Begins a read transaction with a consistent snapshot.
     pub async fn read(&self) -> Result<Tx, Error> {
         let Some(page) = &self.page else { return self.begin_reading().await };
         let mut page = page.lock().await;
@@ -150,8 +142,8 @@ impl Store {
         Ok(tx)
     }
 
-    /// For reading where each statement stands on its own. To begin and end a transaction costs more than most statements. A
-    /// page still reads in its transaction.
+    /// Reads without a transaction, for independent statements. Beginning and ending a transaction costs more than most
+    /// statements. A page render still uses its shared transaction.
     pub(crate) async fn read_single(&self) -> Result<Tx, Error> {
         if self.page.is_some() {
             return self.read().await;
@@ -172,51 +164,47 @@ impl Store {
         Ok(Tx::new(Statements::InTransaction(self.begin(options).await?.into()), Purpose::Read, self))
     }
 
-    /// The same for one page: all that it reads is read in one transaction, which ends with it, or when it writes. Where
-    /// many pages are made at once, some read each thing on its own.
+    /// Returns a store for one page render. Its reads share one transaction, which ends when the store is dropped or
+    /// writes. If too many pages render at once, the extra ones use a transaction per read.
     #[must_use]
     pub(crate) fn for_one_page(&self) -> Self {
-        // A database in memory has a single connection, so that a page that kept it would wait for itself.
+        // An in-memory database has only one connection, so a page that held it would deadlock.
         Self { page: (!self.in_memory).then(Arc::default), ..self.clone() }
     }
 
-    /// The driver notes a transaction only once `BEGIN` is answered. If it were cancelled before that, the connection would
-    /// return to the pool inside a transaction that no one rolls back.
+    /// Begins a transaction, and finishes doing so even if cancelled. The driver only tracks a transaction once `BEGIN`
+    /// is answered. Cancelling earlier would return the connection to the pool inside a transaction that no one rolls
+    /// back.
     async fn begin(&self, options: TransactionOptions) -> Result<DatabaseTransaction, DbErr> {
         let database = self.database.clone();
         run_to_completion(async move { outage::again_if_broken(|| database.begin_with_options(options)).await }).await
     }
 
-    /// Writes a copy of a SQLite database to `path`, consistent while others write.
-    ///
-    /// # Errors
-    /// The database is no SQLite database, or the copy cannot be written.
+    /// Writes a consistent copy of a SQLite database to `path`, even during writes. Fails with [`Error::Conflict`] on
+    /// PostgreSQL.
     pub async fn backup(&self, path: &str) -> Result<(), Error> {
         if !self.is_sqlite() {
             return Err(Error::Conflict(t!(database.backup_needs_sqlite).to_owned()));
         }
-        // SQLite writes into an empty file that is there, and so only its owner can read the copy.
+        // Create the file first, so that only its owner can read the copy. SQLite accepts an existing empty file.
         OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path).or_internal()?;
         let statement = format!("VACUUM INTO '{}'", path.replace('\'', "''"));
         self.database.execute_unprepared(&statement).await.or_internal()?;
         Ok(())
     }
 
-    /// How many statements this process has sent to the database.
+    /// Returns the number of statements that this process has sent to the database.
     pub fn statements(&self) -> u64 {
         self.statements.load(Ordering::Relaxed)
     }
 
-    /// How many connections to SQLite are open. `None` on PostgreSQL.
+    /// Returns the number of open SQLite connections, or `None` on PostgreSQL.
     pub fn sqlite_connections(&self) -> Option<u32> {
         self.is_sqlite().then(|| self.database.get_sqlite_connection_pool().size())
     }
 
-    /// Closes idle connections to SQLite but for a few. Each is a thread with some 4 MB. The pool uses them in turn, so by itself
-    /// it keeps all that a busy moment opened.
-    ///
-    /// # Errors
-    /// A connection cannot be closed in good order.
+    /// Closes all but a few idle SQLite connections. Each is a thread with about 4 MB. The pool rotates through them,
+    /// so it would otherwise keep every connection opened at peak load.
     pub async fn close_spare_connections(&self) -> Result<(), Error> {
         if !self.is_sqlite() || self.in_memory {
             return Ok(());
@@ -229,14 +217,11 @@ impl Store {
         Ok(())
     }
 
-    /// Closes every connection.
-    ///
-    /// # Errors
-    /// A connection cannot be closed in good order.
+    /// Closes all connections.
     pub async fn close(self) -> Result<(), Error> {
         if self.is_sqlite() {
-            // The last connection to close removes the write-ahead log. One that is still returning to the pool would close at
-            // the same time as another, and then neither is the last.
+            // The last connection to close removes the write-ahead log. A connection that is still returning to the
+            // pool would close at the same time as another, and then neither would be the last.
             let pool = self.database.get_sqlite_connection_pool();
             let all_idle = async {
                 while pool.num_idle() < pool.size() as usize {
@@ -253,26 +238,25 @@ impl Store {
     }
 }
 
-/// How many connections there are, and how many of them pages may keep while they wait for something else.
 const CONNECTIONS: u32 = 16;
+/// The number of connections that page renders can hold between their queries.
 const PLACES: usize = 8;
 
-/// How long closing waits for connections to return to the pool.
+/// The time that [`Store::close`] waits for connections to return to the pool.
 const RETURN_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// How many idle connections to SQLite stay open.
 const IDLE: usize = 4;
 
-/// How long a call waits for a connection. SQLite is always there, so it only waits for its turn; a PostgreSQL that is away
-/// is told to the caller before they give up.
+/// The time to wait for a connection. SQLite is never unreachable, so a call only waits for its turn.
 const SQLITE_PATIENCE: Duration = Duration::from_secs(30);
+/// Short, so that an outage is reported before the client gives up.
 const POSTGRES_PATIENCE: Duration = Duration::from_secs(3);
 
-/// How long to wait between attempts to open the database, and how often.
+/// The delay between attempts to open the database, and the maximum number of retries.
 const AGAIN: (Duration, u32) = (Duration::from_millis(50), 100);
 
-/// Opens the database. SQLite refuses to change the journal of a new file at once, whatever the time-out, where
-/// another process begins to write at that moment.
+/// Opens the database, retrying while it's busy. If another process begins to write to a new SQLite file, changing the
+/// journal mode fails immediately, regardless of the busy timeout.
 async fn open(options: &ConnectOptions) -> Result<DatabaseConnection, DbErr> {
     let (pause, mut left) = AGAIN;
     loop {

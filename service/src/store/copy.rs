@@ -1,6 +1,6 @@
-//! Copies every table from one database to another, of the same kind or not. Values go through the entities, which know
-//! how each database keeps them. What differs afterwards is nothing that anybody sees: the triggers that forbid changes
-//! and renew [`facts`](super::facts) are the target's own.
+//! Copies all tables from one database to another, also between SQLite and PostgreSQL. Values pass through the
+//! entities, which handle each database's formats. Triggers aren't copied: the target has its own, to keep tables
+//! append-only and to update the version of the [`facts`](super::facts).
 
 use super::entities::{self, audit_keys, organizations, setup_links, web_sessions};
 use super::{CHUNK, Tx};
@@ -11,25 +11,23 @@ use sea_orm::{
     ModelTrait, PaginatorTrait, PrimaryKeyToColumn, QueryFilter, QueryOrder, QuerySelect,
 };
 
-/// The most values that SQLite takes in a statement, and a little less.
+/// Slightly below SQLite's limit on bound values.
 const VALUES: usize = 32_000;
 
-/// Tables whose rows can hold whole payloads, and how many of these are in memory at once.
+/// The tables whose rows can hold whole payloads, and the smaller batch size for them.
 const LARGE: ([&str; 3], usize) = (["payloads", "deliveries", "executions"], 8);
 
-/// Names the tables once, for all that is done with each. A table stands after those that it refers to. Rows are copied in
-/// the order of the primary key, or `by` other columns, where they refer to rows of the same table.
+/// Generates `tables` and `copy_all_tables` from one list of tables. List each table after the tables that it refers
+/// to. Rows are copied in primary key order, or `by` other columns if they refer to rows of the same table.
 macro_rules! tables {
     ($($table:ident $(by $($key:ident)+)?,)*) => {
-        /// The tables that are copied, each with its columns.
+        /// Returns the name and columns of each table that is copied.
         pub fn tables() -> Vec<(&'static str, Vec<&'static str>)> {
             vec![$(described::<entities::$table::Entity>()),*]
         }
 
-        /// Copies every row, and gives how many there are.
-        ///
-        /// # Errors
-        /// [`Error::Conflict`] where there is data in the target.
+        /// Copies all rows and returns their number. Fails with [`Error::Conflict`] if the target already contains
+        /// data.
         pub async fn everything(from: &Tx, to: &Tx) -> Result<u64, Error> {
             let mut rows = 0;
             leave_first_start(to).await?;
@@ -83,7 +81,7 @@ tables! {
     policies,
     policy_versions,
     bindings,
-    // A request can ask again for what an earlier one of its organization asked for.
+    // A resubmitted request refers to an earlier request of its organization.
     requests by OrganizationId Number,
     payloads,
     removed_payloads,
@@ -124,8 +122,8 @@ fn described<E: EntityTrait>() -> (&'static str, Vec<&'static str>) {
     (E::default().table_name(), E::Column::iter().map(|column| column.as_str()).collect())
 }
 
-/// Removes what a server leaves that was started once and never set up: a key that signed nothing, the link to set it up,
-/// and the sessions of browsers in which nobody signed in.
+/// Deletes the leftovers of a server that was started but never set up: an unused signing key, the setup link and
+/// anonymous browser sessions.
 async fn leave_first_start(to: &Tx) -> Result<(), Error> {
     if organizations::Entity::find().count(&**to).await? == 0 {
         audit_keys::Entity::delete_many().exec(&**to).await?;
@@ -135,7 +133,7 @@ async fn leave_first_start(to: &Tx) -> Result<(), Error> {
     Ok(())
 }
 
-/// Copies a table, and compares how many rows there are.
+/// Copies a table in batches, then checks that the row counts match.
 async fn table<E>(from: &Tx, to: &Tx, key: &[E::Column]) -> Result<u64, Error>
 where
     E: EntityTrait,
@@ -145,7 +143,7 @@ where
     if E::find().count(&**to).await? > 0 {
         return Err(Error::Conflict(t!(database.table_not_empty, table = name)));
     }
-    let failed = |error: DbErr| Error::internal(format!("the table {name} can't be copied: {error}"));
+    let failed = |error: DbErr| Error::internal(format!("failed to copy the table {name}: {error}"));
     let primary: Vec<_> = E::PrimaryKey::iter().map(PrimaryKeyToColumn::into_column).collect();
     let key: &[E::Column] = if key.is_empty() { &primary } else { key };
     let place = || Expr::tuple(key.iter().map(|column| Expr::col(column.as_column_ref())));
@@ -166,12 +164,15 @@ where
     if before != now {
         return Err(Error::internal(format!("the table {name} has {before} rows, but {now} were copied")));
     }
-    tracing::info!(table = name, rows = now, "copied");
+    tracing::info!(table = name, rows = now, "copied a table");
     Ok(now)
 }
 
-/// On PostgreSQL, turns the triggers that renew [`facts`](super::facts) off or on. Each of their updates leaves a row of the
-/// organization behind until the transaction ends, and every later row that refers to the organization looks at all of them.
+/// Enables or disables PostgreSQL's triggers that update the version of the [`facts`](super::facts). `turn` is `ENABLE`
+/// or `DISABLE`.
+///
+/// Each trigger run leaves a dead version of the organization's row until the transaction ends, and every later foreign
+/// key check has to scan all of them.
 async fn renewing(to: &Tx, turn: &str) -> Result<(), Error> {
     if to.get_database_backend() == DatabaseBackend::Postgres {
         let statement = format!(
@@ -185,7 +186,7 @@ async fn renewing(to: &Tx, turn: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Gives organizations the versions of their facts again, which triggers drew anew with the rows that came after them.
+/// Restores each organization's `facts_version`, which triggers changed while later tables were copied.
 async fn keep_versions(from: &Tx, to: &Tx) -> Result<(), Error> {
     use organizations::{Column, Entity};
     for organization in Entity::find().all(&**from).await? {

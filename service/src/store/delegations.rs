@@ -1,4 +1,4 @@
-//! Delegations: who approves for whom, and on which days.
+//! Stores delegations, which let one member approve for another during a range of days.
 
 use super::Tx;
 use super::entities::delegations::{self as rows, Column as C};
@@ -15,7 +15,7 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, Condition, EntityTrait, QueryFilter
 pub struct StoredDelegation {
     pub organization: OrganizationId,
     pub delegation: Delegation,
-    /// Whether it was found to begin. Only then it is in force.
+    /// Whether the start is recorded. A delegation is only in force after that.
     pub started: bool,
 }
 
@@ -36,12 +36,12 @@ impl From<rows::Model> for StoredDelegation {
     }
 }
 
-/// Those of an organization, in the order of their days.
+/// Returns an organization's delegations that haven't ended, ordered by their first day.
 pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<StoredDelegation>, Error> {
     unended_where(tx, organization, Condition::all()).await
 }
 
-/// The delegations from or to one member, in the order of their days.
+/// Like [`list_unended`], but only the delegations from or to `member`.
 pub async fn unended_with(
     tx: &Tx,
     organization: OrganizationId,
@@ -61,7 +61,7 @@ async fn unended_where(
     Ok(rows.into_iter().map(StoredDelegation::from).collect())
 }
 
-/// Those that could have to begin or to end by a day, of all organizations.
+/// Returns the delegations that can be due to start or end by `day`, in all organizations.
 pub async fn due(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<StoredDelegation>, Error> {
     let begins = Condition::all().add(C::StartedAt.is_null()).add(C::FirstDay.lte(day));
     let query = rows::Entity::find()
@@ -72,7 +72,7 @@ pub async fn due(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<StoredDelega
     Ok(query.all(&**tx).await?.into_iter().map(StoredDelegation::from).collect())
 }
 
-/// Adds one, which begins at once if it `starts`.
+/// Inserts a delegation. If `starts_now`, it's in force immediately.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -96,12 +96,12 @@ pub async fn insert(
     Ok(())
 }
 
-/// Writes down that one begins.
+/// Records that a delegation has started.
 pub async fn start(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
     mark(tx, id, C::StartedAt, now).await
 }
 
-/// Writes down that one is over.
+/// Records that a delegation has ended.
 pub async fn end(tx: &Tx, id: DelegationId, now: Timestamp) -> Result<(), Error> {
     mark(tx, id, C::EndedAt, now).await
 }

@@ -1,12 +1,12 @@
-//! Telling a demo from a database that someone needs.
+//! Distinguishes a demo database from one with real data.
 
 use super::entities::logins;
 use super::{Tx, organizations};
 use crate::Error;
 use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter, QuerySelect, Statement};
 
-/// Whether a SQLite database holds a demo, whose people have email addresses at `domain`, or the beginning of one: no
-/// tables, or no organization. A database that can't be read holds something else.
+/// Whether a SQLite database holds a demo, recognized by logins with email addresses at `domain`. A database without
+/// tables or organizations also counts as a demo. An unreadable one doesn't.
 pub async fn is_demo(tx: &Tx, domain: &str) -> bool {
     let tables = Statement::from_string(tx.get_database_backend(), "SELECT 1 FROM sqlite_master");
     tx.query_one_raw(tables).await.is_ok_and(|table| table.is_none())

@@ -1,4 +1,4 @@
-//! The changes of resources that requests bring about when they are executed.
+//! Applies the effects of built-in actions to resources: freezing, unfreezing and deleting a project.
 
 use super::entities::{environments, projects};
 use super::{Tx, executors};
@@ -8,12 +8,10 @@ use governance::{Place, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 
-/// Freezes an environment.
 pub async fn freeze(tx: &Tx, id: EnvironmentId, by: MemberId, reason: &str, now: Timestamp) -> Result<(), Error> {
     set_freeze(tx, id, Some((now, by, reason))).await
 }
 
-/// Ends the freeze of an environment.
 pub async fn unfreeze(tx: &Tx, id: EnvironmentId) -> Result<(), Error> {
     set_freeze(tx, id, None).await
 }
@@ -29,8 +27,7 @@ async fn set_freeze(tx: &Tx, id: EnvironmentId, freeze: Option<(Timestamp, Membe
     Ok(())
 }
 
-/// Deletes a project with its environments; the rows stay for the history. Gives whether it had an executor, which
-/// is removed.
+/// Soft-deletes a project and its environments, and deletes its executor. Returns whether it had an executor.
 pub async fn delete_project(tx: &Tx, id: ProjectId, now: Timestamp) -> Result<bool, Error> {
     environments::Entity::update_many()
         .col_expr(environments::Column::DeletedAt, Expr::value(now))

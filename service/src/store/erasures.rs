@@ -1,9 +1,9 @@
-//! Erasing someone's personal data.
+//! Erases a person's data.
 //!
-//! What belongs to their account goes at once. The log can be long, so it's looked through a piece at a time, each in a
-//! transaction of its own. Until that is done, the row of the erasure says what to look for.
+//! Account data is erased immediately. The audit log can be long, so it's scanned in batches, each in its own
+//! transaction. Until the scan is finished, the erasure's row holds the names and addresses to search for.
 //!
-//! This is the one place where rows of `events` change. The database allows nothing else than what is done here.
+//! No other module updates rows of `events`, and the database rejects any other kind of update.
 
 use super::entities::{
     account_links, account_mails, break_glass_sessions, delegations, environments, erasures as rows, events, factors,
@@ -31,10 +31,10 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// How many events are looked through at once.
+/// The number of events per batch.
 const PIECE: i64 = 1_000;
 
-/// The columns that refer to events.
+/// The tables and columns that refer to events by id.
 const REFERRING: [(&str, &str); 6] = [
     ("alerts", "event_id"),
     ("deliveries", "event_id"),
@@ -44,22 +44,23 @@ const REFERRING: [(&str, &str); 6] = [
     ("notifications", "handled_by"),
 ];
 
-/// Someone of whom the log can still have personal data.
+/// An unfinished erasure: the audit log can still contain the person's data.
 #[derive(Clone, Debug)]
 pub struct OpenErasure {
     pub organization: OrganizationId,
     pub person: Person,
+    /// The sequence of the last event scanned.
     searched: i64,
 }
 
-/// What was found in a piece of the log.
+/// The result of scanning one batch of the audit log.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// The events with personal data.
+    /// The ids of the events that contain the person's data.
     events: Vec<Uuid>,
-    /// Up to which event the log was looked through.
+    /// The sequence of the last event scanned.
     searched: i64,
-    /// Whether that's the newest one.
+    /// Whether the scan reached the newest event.
     pub all: bool,
 }
 
@@ -101,7 +102,8 @@ pub async fn erase_texts(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Ok(())
 }
 
-/// A request's state holds the result, and only its event says who reported it.
+/// Replaces the result messages that a member reported. They're part of the request's state, but only the event names
+/// the reporter.
 async fn erase_results(tx: &Tx, member: MemberId) -> Result<(), Error> {
     let reported = events::Entity::find()
         .select_only()
@@ -124,7 +126,8 @@ async fn erase_results(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Ok(())
 }
 
-/// Makes a member an erased person, whose account holds nothing about them any more. The organization is locked.
+/// Starts an erasure: anonymizes the member, erases their account data, and inserts the row for the scan of the log.
+/// The organization must be locked.
 pub async fn begin(
     tx: &Tx,
     organization: OrganizationId,
@@ -167,7 +170,7 @@ pub async fn begin(
     erase_tokens(tx, &person, now).await?;
     erase_jobs(tx, organization, &person).await?;
     code_host_ids::erase(tx, organization, &person).await?;
-    // Another member who is the same person would tell who they are.
+    // A link to a duplicate member would reveal the person's identity.
     for (duplicate, _) in roster.duplicates().filter(|(duplicate, counted)| [*duplicate, *counted].contains(&member.id))
     {
         super::members::set_duplicate_of(tx, duplicate, None).await?;
@@ -188,7 +191,7 @@ pub async fn begin(
     Ok(person)
 }
 
-/// Counts one more erased person, and gives their number.
+/// Increments the organization's count of erased people and returns the new value.
 async fn count(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
     let counter = organizations::Column::ErasedPeople;
     let update = organizations::Entity::update_many()
@@ -199,7 +202,7 @@ async fn count(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
     u64::try_from(row.erased_people).or_internal()
 }
 
-/// What the log says of changes of members, and who made each, the newest first.
+/// Returns the actor and description of each member change in the audit log, newest first.
 async fn changes_of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec<(Option<Uuid>, String)>, Error> {
     let happenings: Vec<(Option<Uuid>, String)> = events::Entity::find()
         .select_only()
@@ -217,11 +220,11 @@ async fn changes_of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec
     Ok(happenings.into_iter().filter_map(change).collect())
 }
 
-/// Erases a member's login with all that belongs to it. If they are in another organization, too, they keep it there, and the
-/// member gets one of their own: who has which login would tell who they are.
+/// Erases a member's login and everything attached to it. If another organization shares the login, it stays, and the
+/// member gets a new placeholder login, because the shared one would reveal their identity.
 async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Error> {
     let row = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound(t!(errors.member)))?;
-    // Service accounts have none, and are no people.
+    // Service accounts have no login and can't be erased.
     let known = row.login_id.ok_or(Error::NotFound(t!(errors.member)))?;
     let elsewhere = members::Entity::find()
         .filter(members::Column::LoginId.eq(known))
@@ -229,7 +232,7 @@ async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Er
         .count(&**tx)
         .await?;
     let id = if elsewhere > 0 { Uuid::now_v7() } else { known };
-    // Without a password, nobody logs in.
+    // No one can log in with an empty password hash.
     let login = Login {
         id: LoginId(id),
         email: format!("{id}@erased.invalid"),
@@ -253,8 +256,8 @@ async fn erase_login(tx: &Tx, member: MemberId, now: Timestamp) -> Result<(), Er
     erase_access(tx, login.id, &row.email).await
 }
 
-/// Removes how they got into their account, and where they did: second factors, accounts of providers, one-time links,
-/// browsers with their network addresses, and mail about it that is on its way to them.
+/// Deletes a login's second factors, provider links, one-time links, known browsers, queued account mails and browser
+/// sessions, including their IP addresses.
 async fn erase_access(tx: &Tx, login: LoginId, email: &str) -> Result<(), Error> {
     let id = login.0;
     factors::Entity::delete_many().filter(factors::Column::LoginId.eq(id)).exec(&**tx).await?;
@@ -281,7 +284,7 @@ async fn erase_invitations(
     Ok(())
 }
 
-/// Revokes their API tokens. Some are named after them.
+/// Revokes the person's API tokens and removes their name from token names.
 async fn erase_tokens(tx: &Tx, person: &Person, now: Timestamp) -> Result<(), Error> {
     use tokens::{Column as C, Entity};
     let theirs = || C::OwnerId.eq(person.member.0);
@@ -297,7 +300,7 @@ async fn erase_tokens(tx: &Tx, person: &Person, now: Timestamp) -> Result<(), Er
     Ok(())
 }
 
-/// Forgets that they started jobs that still have an API token.
+/// Replaces the person with their alias as the starter of jobs that still have an API token.
 async fn erase_jobs(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
     use pipeline_sessions::{Column as C, Entity};
     for session in Entity::find().filter(C::OrganizationId.eq(organization.0)).all(&**tx).await? {
@@ -311,7 +314,7 @@ async fn erase_jobs(tx: &Tx, organization: OrganizationId, person: &Person) -> R
     Ok(())
 }
 
-/// Removes the delegations in which they had a part. All have ended, and the log tells of them.
+/// Deletes the delegations from or to the member. All have ended by now, and the audit log still records them.
 async fn erase_delegations(tx: &Tx, member: MemberId) -> Result<(), Error> {
     use delegations::{Column as C, Entity};
     let theirs = C::MemberId.eq(member.0).or(C::DelegateId.eq(member.0));
@@ -319,7 +322,7 @@ async fn erase_delegations(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Ok(())
 }
 
-/// Why their break-glass sessions ended can name them.
+/// Removes the person's name from the reasons for ending their break-glass sessions.
 async fn erase_sessions(tx: &Tx, person: &Person) -> Result<(), Error> {
     use break_glass_sessions::{Column as C, Entity};
     let ended = Entity::find().filter(C::HolderId.eq(person.member.0)).filter(C::RevokedBecause.ne(""));
@@ -333,7 +336,7 @@ async fn erase_sessions(tx: &Tx, person: &Person) -> Result<(), Error> {
     Ok(())
 }
 
-/// Forgets what they chose for themselves, and what mail servers said of their address.
+/// Deletes the member's notification settings, and clears mail server errors, which can contain their address.
 async fn erase_settings(tx: &Tx, member: MemberId) -> Result<(), Error> {
     let muted = muted_notifications::Column::MemberId.eq(member.0);
     muted_notifications::Entity::delete_many().filter(muted).exec(&**tx).await?;
@@ -348,7 +351,7 @@ async fn erase_settings(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Ok(())
 }
 
-/// Those of whom the log can still have personal data, in all organizations.
+/// Returns the unfinished erasures of all organizations.
 pub async fn open(tx: &Tx) -> Result<Vec<OpenErasure>, Error> {
     let begun = rows::Entity::find().filter(rows::Column::Person.is_not_null()).all(&**tx).await?;
     let read = |row: rows::Model| {
@@ -358,7 +361,7 @@ pub async fn open(tx: &Tx) -> Result<Vec<OpenErasure>, Error> {
     begun.into_iter().map(read).collect()
 }
 
-/// Looks through the next piece of the log. What can't be read there stays as it is.
+/// Scans the next batch of the audit log for the person's data. Skips unreadable events.
 pub async fn look(tx: &Tx, open: &OpenErasure) -> Result<Found, Error> {
     let newest = snapshot(tx, open.organization).await?.row.event_sequence;
     let searched = std::cmp::min(newest, open.searched + PIECE);
@@ -372,13 +375,14 @@ pub async fn look(tx: &Tx, open: &OpenErasure) -> Result<Found, Error> {
     Ok(Found { events: theirs.map(|row| row.id).collect(), searched, all: searched == newest })
 }
 
-/// The words of an event without someone's personal data; `None` where there is none.
+/// Returns an event's subject and detail without the person's data, or `None` if they contain none.
 fn words_without(person: &Person, row: &events::Model) -> Option<(String, Value)> {
     let entry = audit::entry(row).ok()?;
     person.erase(&entry.subject, &entry.detail, entry.actor)
 }
 
-/// Erases what was found. The words are read anew: someone else's can have been erased from the same events meanwhile.
+/// Erases the person's data from the scanned events. Reloads each event, because another erasure can have changed it
+/// since the scan.
 pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &SigningKey) -> Result<(), Error> {
     let ids = found.events.iter().copied();
     // `FOR UPDATE` would deadlock with a webhook worker, which locks its delivery and then checks the event's foreign key.
@@ -395,7 +399,7 @@ pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &Signing
     for row in theirs {
         let Some((subject, detail)) = words_without(&open.person, &row) else { continue };
         let entry = audit::entry(&row).or_internal()?;
-        // Words that someone else put in place of the recorded ones must not get a signature. They stay, to be found.
+        // Never sign text that someone has tampered with. Leave it in place, so that verification finds it.
         if known.verify_erasure(&entry).is_err() {
             continue;
         }
@@ -406,7 +410,7 @@ pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &Signing
             happening["detail"].clone_from(&entry.detail);
         }
         let mut update = events::Entity::update_many();
-        // SQLite looks for what refers to an event wherever its id is set, even to the same one.
+        // SQLite checks all references to an event whenever its id is set, even to the same value.
         if entry.id.0 != row.id {
             ids.push((row.id, entry.id.0));
             update = update.col_expr(events::Column::Id, Expr::value(entry.id.0));
@@ -427,7 +431,7 @@ pub async fn erase(tx: &Tx, open: &mut OpenErasure, found: &Found, key: &Signing
     Ok(())
 }
 
-/// Lets what referred to events by their old ids refer to them by the new ones.
+/// Updates all references to events, given pairs of old and new ids.
 async fn refer(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Error> {
     if ids.is_empty() {
         return Ok(());
@@ -445,7 +449,7 @@ async fn refer(tx: &Tx, ids: &[(Uuid, Uuid)]) -> Result<(), Error> {
     Ok(())
 }
 
-/// Once the whole log was looked through: erases what webhooks were sent, and forgets who it was.
+/// Finishes an erasure after the whole log is scanned: erases webhook deliveries and deletes the search terms.
 pub async fn finish(tx: &Tx, open: &OpenErasure) -> Result<(), Error> {
     let OpenErasure { organization, person, .. } = open;
     deliveries::erase(tx, *organization, person).await?;
@@ -454,10 +458,10 @@ pub async fn finish(tx: &Tx, open: &OpenErasure) -> Result<(), Error> {
     Ok(())
 }
 
-/// The value of `searched` once no copy of the erased data is left in the database file.
+/// The value of the `searched` column once the database file holds no copy of the erased data.
 const SCRUBBED: i64 = -1;
 
-/// The members whose erasure is finished, but whose data can still be in unused parts of the database file.
+/// Returns the members whose erasure is finished, but whose data can remain in unused parts of the database file.
 pub async fn unscrubbed(tx: &Tx) -> Result<Vec<Uuid>, Error> {
     let finished =
         rows::Entity::find().filter(rows::Column::Person.is_null()).filter(rows::Column::Searched.ne(SCRUBBED));

@@ -1,5 +1,5 @@
-//! Appending to the audit log. Nothing here, and nothing anywhere, changes or removes an event. Only its words can be erased
-//! ([`erasures`](super::erasures)).
+//! Appends events to the audit log. Events are never changed or deleted, except that [`erasures`](super::erasures) can
+//! remove personal data from their text.
 
 use super::entities::{events, organizations};
 use super::{Tx, audit, json, reactions};
@@ -18,11 +18,7 @@ use sea_orm::{
 };
 use uuid::Uuid;
 
-/// Appends events in their order, each with the next sequence of its organization and the chain's hash.
-/// Gives their ids.
-///
-/// # Errors
-/// The organization does not exist.
+/// Appends events in order, each with the organization's next sequence and a chained hash. Returns their ids.
 pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Result<Vec<EventId>, Error> {
     if new.is_empty() {
         return Ok(Vec::new());
@@ -37,7 +33,7 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
             id: id.0,
             organization_id: organization.0,
             sequence,
-            // Databases keep microseconds, and what is hashed must read back as it was.
+            // Databases store microseconds, and a hashed time must read back unchanged.
             at: event.at.trunc_subsecs(6),
             actor_id: event.actor.member_id().map(|id| id.0),
             token_id: event.actor.token_id().map(|id| id.0),
@@ -62,24 +58,23 @@ pub async fn append(tx: &Tx, organization: OrganizationId, new: &[Event]) -> Res
     Ok(ids)
 }
 
-/// What an event that belongs to no request is about. Words alone name a person, a token, or the
-/// organization.
+/// The subject of an event that belongs to no request. A plain string converts into a subject without a target, such as
+/// a person, a token or the organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct About {
-    /// In words that stay true: "project api", "member Ana".
+    /// The display text, which must stay valid over time: "project api", "member Ana".
     subject: String,
-    /// Where it happened; `None` where that is no place.
+    /// The affected project, environment or cluster, if any.
     target: Option<Target>,
 }
 
 impl About {
-    /// A project.
     pub fn project(project: &Project) -> Self {
         let target = Target { project: Some(project.id), ..Target::ORGANIZATION };
         Self { subject: t!(subjects.project, name = project.slug), target: Some(target) }
     }
 
-    /// An environment, at the cluster that hosts it.
+    /// The target includes the cluster that hosts the environment.
     pub fn environment(environment: &Environment, directory: &Directory) -> Self {
         let project = Place::Project(environment.project).name(directory);
         let target = Target { cluster: environment.cluster, ..Target::of(environment) };
@@ -89,7 +84,7 @@ impl About {
         }
     }
 
-    /// The executor of a project or cluster.
+    /// `place` is the executor's project or cluster.
     pub fn executor(place: Place, directory: &Directory) -> Self {
         Self {
             subject: t!(subjects.executor, target = place.in_words(directory)),
@@ -97,7 +92,6 @@ impl About {
         }
     }
 
-    /// A cluster.
     pub fn cluster(cluster: &Cluster) -> Self {
         let target = Target { cluster: Some(cluster.id), ..Target::ORGANIZATION };
         Self { subject: t!(subjects.cluster, name = cluster.slug), target: Some(target) }
@@ -110,10 +104,7 @@ impl From<String> for About {
     }
 }
 
-/// Appends one event that belongs to no request: what a caller did to what it is about.
-///
-/// # Errors
-/// As [`append`].
+/// Records an event that belongs to no request, with the caller as its actor.
 pub async fn tell(
     tx: &Tx,
     system: &System,
@@ -124,10 +115,7 @@ pub async fn tell(
     tell_of(tx, system, caller.organization, caller.actor(), about, happening).await
 }
 
-/// The same for an actor who is no caller yet.
-///
-/// # Errors
-/// As [`append`].
+/// Like [`record`], for an actor without a [`Caller`], such as the system.
 pub async fn tell_of(
     tx: &Tx,
     system: &System,
@@ -142,10 +130,7 @@ pub async fn tell_of(
     append(tx, organization, &[event]).await.map(drop)
 }
 
-/// The same about a member, who is alerted unless it was their own act.
-///
-/// # Errors
-/// As [`append`].
+/// Like [`record_as`], for an event about a member. Alerts that member unless they are the actor.
 pub async fn tell_about(
     tx: &Tx,
     system: &System,
@@ -167,18 +152,15 @@ pub async fn tell_about(
     append(tx, organization, &[event]).await.map(drop)
 }
 
-/// The next number for a request of an organization.
-///
-/// # Errors
-/// The organization does not exist.
+/// Reserves and returns the organization's next request number.
 pub async fn next_request_number(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let counter = organizations::Column::RequestSequence;
     let moved = tx.query_all(advance(organization, counter, 1).into_query().returning_col(counter)).await?;
     Ok(moved.first().ok_or(Error::NotFound(t!(errors.organization)))?.try_get_by_index(0)?)
 }
 
-/// Lets the numbers of events go on behind the newest event where one stands already at the next number, which
-/// only somebody who writes to the database brings about. Else nothing could be appended any more.
+/// Advances the event counter to the newest event if the next sequence is already taken, which would block all appends.
+/// Only a direct write to the database can cause that.
 pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error> {
     let count = organizations::Entity::find_by_id(organization.0).one(&**tx).await?;
     let count = count.ok_or(Error::NotFound(t!(errors.organization)))?.event_sequence;
@@ -200,8 +182,8 @@ pub async fn catch_up(tx: &Tx, organization: OrganizationId) -> Result<(), Error
     Ok(())
 }
 
-/// Lets the time by which break-glass sessions are judged go on from an instant, be it earlier than that of
-/// the newest event. The organization is locked, no session is active, and the end of each is written down.
+/// Sets the latest event time, which break-glass expiry is checked against, even if that moves it back. The
+/// organization must be locked, no session can be active, and the end of every session must be recorded.
 pub(crate) async fn count_from(tx: &Tx, organization: OrganizationId, at: Timestamp) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::EventAt, Expr::value(at))
@@ -211,9 +193,9 @@ pub(crate) async fn count_from(tx: &Tx, organization: OrganizationId, at: Timest
     Ok(())
 }
 
-/// Takes the next `count` sequences, and moves the time of the newest event on, which goes back by [`count_from`] alone.
-/// Gives the last of them, and the hash of the event before the first. PostgreSQL doesn't show that event if this statement
-/// had to wait for its commit.
+/// Reserves the next `count` sequences and advances the latest event time, which only [`reset_event_time`] can move
+/// back. Returns the last reserved sequence and the hash of the event before the first. On PostgreSQL, the hash is
+/// `None` if this statement had to wait for that event's commit.
 async fn next_events(
     tx: &Tx,
     organization: OrganizationId,
@@ -240,8 +222,8 @@ async fn next_events(
     Ok((moved.try_get_by_index(0)?, hash.and_then(|hash| hash.parse().ok())))
 }
 
-/// Moves a counter of an organization on. The row stays locked until the transaction ends, so numbers have no gaps and are in
-/// the order of commits.
+/// Builds the update that increments an organization's counter. The row stays locked until the transaction ends, so
+/// numbers have no gaps and follow commit order.
 fn advance(organization: OrganizationId, counter: organizations::Column, by: i64) -> UpdateMany<organizations::Entity> {
     organizations::Entity::update_many()
         .col_expr(counter, Expr::col(counter).add(by))

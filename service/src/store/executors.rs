@@ -1,4 +1,4 @@
-//! Executors with their secrets.
+//! Stores executors and their signing secrets.
 
 use super::entities::executors as rows;
 use super::facts::snapshot;
@@ -15,46 +15,47 @@ use rows::Column as C;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 use std::collections::BTreeSet;
 
-/// An executor as it is kept.
+/// A stored executor: a webhook that runs approved requests.
 #[derive(Clone, Debug)]
 pub struct Executor {
     pub id: ExecutorId,
     pub organization: OrganizationId,
-    /// The project or cluster that it belongs to.
+    /// The executor's project or cluster.
     pub place: Place,
     pub url: String,
-    /// Empty for all that callers would carry out.
+    /// The actions that the executor runs. Empty means all actions that requesters would otherwise run.
     pub actions: BTreeSet<Action>,
     pub secrets: Secrets,
+    /// The time limit for reporting a result.
     pub limit_minutes: u32,
     pub enabled: bool,
     pub created_at: Timestamp,
 }
 
 impl Executor {
-    /// What it is in charge of.
+    /// Returns the resource and actions that the executor is responsible for.
     pub fn charge(&self) -> Charge {
         Charge { id: self.id, place: self.place, actions: self.actions.clone(), enabled: self.enabled }
     }
 
-    /// Which one it is, for those who may not see more.
+    /// Returns a reference that identifies the executor to members who can't see its settings.
     pub fn named(&self, directory: &Directory) -> ExecutorRef {
         ExecutorRef { id: Some(self.id), of: self.place.in_words(directory), host: self.host() }
     }
 
-    /// Where it sends to, without what may be a secret.
+    /// Returns the URL's host. The rest of the URL can contain a secret.
     pub fn host(&self) -> String {
         let endpoint: Option<Endpoint> = self.url.parse().ok();
         endpoint.map_or_else(String::new, |endpoint| endpoint.host().to_owned())
     }
 }
 
-/// The one of these that is in charge of a request.
+/// Finds the executor that is responsible for a request.
 pub fn in_charge<'a>(executors: &'a [Executor], request: &Request, directory: &Directory) -> Option<&'a Executor> {
     in_charge_of(executors, request.action, &request.target, directory)
 }
 
-/// The one of these that is in charge of an action on a target.
+/// Finds the executor that is responsible for an action on a target.
 pub fn in_charge_of<'a>(
     executors: &'a [Executor],
     action: Action,
@@ -70,7 +71,7 @@ fn of_row(row: rows::Model) -> Result<Executor, Error> {
     let place = match (row.project_id, row.cluster_id) {
         (Some(id), _) => Place::Project(ProjectId(id)),
         (None, Some(id)) => Place::Cluster(ClusterId(id)),
-        (None, None) => return Err(Error::internal("an executor belongs to a project or a cluster")),
+        (None, None) => return Err(Error::internal("a stored executor has neither a project nor a cluster")),
     };
     Ok(Executor {
         id: ExecutorId(row.id),
@@ -91,7 +92,7 @@ fn to_row(executor: &Executor) -> Result<rows::Model, Error> {
         Place::Project(id) => (Some(id.0), None),
         Place::Cluster(id) => (None, Some(id.0)),
         Place::Organization | Place::Environment(_) => {
-            return Err(Error::internal("an executor belongs to a project or a cluster"));
+            return Err(Error::internal("an executor must belong to a project or a cluster"));
         }
     };
     Ok(rows::Model {
@@ -110,29 +111,26 @@ fn to_row(executor: &Executor) -> Result<rows::Model, Error> {
     })
 }
 
-/// Adds an executor.
-///
-/// # Errors
-/// [`Error::Conflict`] where the project or cluster has one.
+/// Inserts an executor. Fails with [`Error::Conflict`] if the project or cluster already has one.
 pub async fn insert(tx: &Tx, executor: &Executor) -> Result<(), Error> {
     to_row(executor)?.into_active_model().insert(&**tx).await?;
     Ok(())
 }
 
-/// Writes an executor that is there already, and was locked.
+/// Saves an existing executor. Call [`lock`] first.
 pub async fn update(tx: &Tx, executor: &Executor) -> Result<(), Error> {
     to_row(executor)?.into_active_model().reset_all().update(&**tx).await?;
     Ok(())
 }
 
-/// Removes an executor. What is in its hands stays, without it.
+/// Deletes an executor. Its executions remain, without an executor.
 pub async fn delete(tx: &Tx, id: ExecutorId) -> Result<(), Error> {
     rows::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
 }
 
-/// Removes that of a project or cluster which is deleted, and gives whether there was one. Callers carry out what it
-/// has not been given yet.
+/// Deletes the executor of a deleted project or cluster, and returns whether there was one. Its unclaimed executions
+/// are withdrawn, so that requesters can run those requests.
 pub(super) async fn delete_of(tx: &Tx, place: Place) -> Result<bool, Error> {
     let its = match place {
         Place::Project(id) => C::ProjectId.eq(id.0),
@@ -146,7 +144,7 @@ pub(super) async fn delete_of(tx: &Tx, place: Place) -> Result<bool, Error> {
     Ok(true)
 }
 
-/// The executors of an organization, the oldest first.
+/// Returns an organization's executors from the facts cache, oldest first.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Executor>, Error> {
     Ok(snapshot(tx, organization).await?.facts.executors.clone())
 }
@@ -156,25 +154,18 @@ pub(super) async fn read_all(tx: &Tx, organization: OrganizationId) -> Result<Ve
     query.all(&**tx).await?.into_iter().map(of_row).collect()
 }
 
-/// One executor.
-///
-/// # Errors
-/// [`Error::NotFound`] also for another organization's.
 pub async fn show(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Result<Executor, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
     of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
 }
 
-/// One executor, locked for a change.
-///
-/// # Errors
-/// As [`show`].
+/// Loads an executor and locks it for update.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: ExecutorId) -> Result<Executor, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
     of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.executor)))?)
 }
 
-/// One that may have been removed or disabled meanwhile.
+/// Finds an executor, unless it has been deleted or disabled.
 pub async fn enabled(tx: &Tx, id: Option<ExecutorId>) -> Result<Option<Executor>, Error> {
     let Some(id) = id else { return Ok(None) };
     let query = rows::Entity::find_by_id(id.0).filter(C::Enabled.eq(true));

@@ -1,4 +1,4 @@
-//! Second factors of logins, and their recovery codes.
+//! Stores the second factors and recovery codes of logins.
 
 use super::Tx;
 use super::entities::{factors, logins, recovery_codes};
@@ -21,13 +21,14 @@ pub struct Stored {
     pub login: LoginId,
     pub factor: Factor,
     pub name: String,
-    /// By which the browser names a passkey.
+    /// The WebAuthn credential id of a passkey.
     pub credential: Option<String>,
     /// The public key of a passkey, or the secret of an app.
     pub key: String,
-    /// How often a passkey signed, or the time of the last code, in steps.
+    /// A passkey's signature counter, or the time step of an app's last code.
     pub counter: i64,
-    /// Whether a passkey ever checked who used it. `None` for apps, and for passkeys that weren't used since this is stored.
+    /// Whether the passkey has ever performed user verification. `None` for apps, and for passkeys last used before
+    /// this was tracked.
     pub verifies_user: Option<bool>,
     pub created_at: Timestamp,
     pub used_at: Option<Timestamp>,
@@ -48,33 +49,30 @@ fn of_row(row: factors::Model) -> Result<Stored, Error> {
     })
 }
 
-/// Whether a login has any.
+/// Whether a login has a second factor.
 pub async fn any(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     Ok(factors::Entity::find().filter(C::LoginId.eq(login.0)).limit(1).count(&**tx).await? > 0)
 }
 
-/// Those of a login, the oldest first.
+/// Returns a login's second factors, oldest first.
 pub async fn of_login(tx: &Tx, login: LoginId) -> Result<Vec<Stored>, Error> {
     let query = factors::Entity::find().filter(C::LoginId.eq(login.0)).order_by_asc(C::Id);
     query.all(&**tx).await?.into_iter().map(of_row).collect()
 }
 
-/// The same, to change them: nobody else does until the transaction ends.
+/// Like [`list_for_login`], but locks the login, so that no one else changes its factors until the transaction ends.
 pub async fn for_change(tx: &Tx, login: LoginId) -> Result<Vec<Stored>, Error> {
     logins::Entity::find_by_id(login.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
     of_login(tx, login).await
 }
 
-/// The passkey that a browser names so.
+/// Finds a passkey by its credential id.
 pub async fn by_credential(tx: &Tx, credential: &str) -> Result<Option<Stored>, Error> {
     let query = factors::Entity::find().filter(C::Credential.eq(credential));
     query.one(&**tx).await?.map(of_row).transpose()
 }
 
-/// Adds one.
-///
-/// # Errors
-/// [`Error::Conflict`] where the passkey is there already.
+/// Inserts a second factor. Fails with [`Error::Conflict`] if the passkey is already registered.
 pub async fn insert(tx: &Tx, new: &Stored) -> Result<(), Error> {
     let row = factors::Model {
         id: new.id,
@@ -92,24 +90,19 @@ pub async fn insert(tx: &Tx, new: &Stored) -> Result<(), Error> {
     Ok(())
 }
 
-/// Renames one of a login.
-///
-/// # Errors
-/// [`Error::NotFound`].
 pub async fn rename(tx: &Tx, login: LoginId, id: Uuid, name: &str) -> Result<(), Error> {
     let update = factors::Entity::update_many().col_expr(C::Name, Expr::value(name));
     let result = update.filter(C::Id.eq(id)).filter(C::LoginId.eq(login.0)).exec(&**tx).await?;
     if result.rows_affected == 1 { Ok(()) } else { Err(Error::NotFound(t!(errors.second_factor))) }
 }
 
-/// Removes one.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     factors::Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())
 }
 
-/// Notes that one was used, if nobody else used it since it was read. Tells whether it was so: a code works once.
-/// It also writes `verifies_user`.
+/// Records a use of a factor, and saves its `verifies_user`. Returns `false` if the counter has changed since `factor`
+/// was loaded, so that a code works only once.
 pub async fn note_use(tx: &Tx, read: &Stored, counter: i64, now: Timestamp) -> Result<bool, Error> {
     let result = factors::Entity::update_many()
         .col_expr(C::Counter, Expr::value(counter))
@@ -122,12 +115,11 @@ pub async fn note_use(tx: &Tx, read: &Stored, counter: i64, now: Timestamp) -> R
     Ok(result.rows_affected == 1)
 }
 
-/// How many recovery codes a login has left.
 pub async fn recovery_codes_left(tx: &Tx, login: LoginId) -> Result<u64, Error> {
     Ok(recovery_codes::Entity::find().filter(R::LoginId.eq(login.0)).count(&**tx).await?)
 }
 
-/// Gives a login other recovery codes, or none.
+/// Replaces all recovery codes of a login. An empty list deletes them.
 pub async fn replace_recovery_codes(tx: &Tx, login: LoginId, hashes: &[String]) -> Result<(), Error> {
     recovery_codes::Entity::delete_many().filter(R::LoginId.eq(login.0)).exec(&**tx).await?;
     for hash in hashes {
@@ -137,7 +129,7 @@ pub async fn replace_recovery_codes(tx: &Tx, login: LoginId, hashes: &[String]) 
     Ok(())
 }
 
-/// Uses a recovery code up, and tells whether there was one with this hash.
+/// Deletes a recovery code so that it works only once. Returns whether it existed.
 pub async fn take_recovery_code(tx: &Tx, login: LoginId, hash: &str) -> Result<bool, Error> {
     let result = recovery_codes::Entity::delete_by_id((login.0, hash.to_owned())).exec(&**tx).await?;
     Ok(result.rows_affected == 1)

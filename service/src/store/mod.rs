@@ -1,9 +1,9 @@
-//! The database: the one place that names sea-orm. No rule is decided here.
+//! The database layer, and the only module that uses sea-orm. It holds no business rules.
 //!
-//! A verb works in one [`Tx`]. Dropping it undoes everything; [`Tx::commit`] keeps it. On SQLite a
-//! writing transaction takes the write lock at its start (`BEGIN IMMEDIATE`), and writers of this
-//! process take turns and share a commit (`group_commit.rs`); on PostgreSQL a writer locks its organization first, and other rows
-//! only after that, so that writers don't deadlock. A write for a caller begins with [`Store::write_as`], which takes that lock.
+//! Each operation runs in one [`Tx`], which rolls back on drop unless [`Tx::commit`] is called. On SQLite, a write
+//! transaction takes the write lock at its start (`BEGIN IMMEDIATE`), and this process's writers queue and share a
+//! commit (`group_commit.rs`). On PostgreSQL, a writer locks its organization before any other row, to avoid deadlocks.
+//! Writes for a caller begin with [`Store::write_as`], which takes that lock.
 
 pub mod account_links;
 pub mod account_mails;
@@ -87,14 +87,14 @@ use crate::Error;
 use sea_orm::{DbErr, RuntimeErr, SqlErr};
 use std::borrow::Cow;
 
-/// Rows a statement: databases take only so many parameters.
+/// Databases limit the number of parameters in a statement.
 const CHUNK: usize = 1000;
 
 impl From<DbErr> for Error {
     #[track_caller]
     fn from(error: DbErr) -> Self {
-        // Unique constraints back every "once"; whoever comes second is told so. So is whom
-        // PostgreSQL chooses to undo when two writers wait for each other.
+        // Unique constraints enforce every "only once" rule, so the loser of a race gets a conflict. So does a
+        // transaction that PostgreSQL aborts to resolve a deadlock.
         if matches!(error.sql_err(), Some(SqlErr::UniqueConstraintViolation(_))) || undone(&error) {
             return Self::Conflict(t!(errors.done_at_same_time).to_owned());
         }
@@ -105,13 +105,12 @@ impl From<DbErr> for Error {
     }
 }
 
-/// Whether PostgreSQL undid the transaction for the sake of another: a deadlock, or a state that
-/// could not be serialized.
+/// Whether PostgreSQL aborted the transaction because of a deadlock or a serialization failure.
 fn undone(error: &DbErr) -> bool {
     matches!(code(error).as_deref(), Some("40001" | "40P01"))
 }
 
-/// The database's own code of an error.
+/// Returns the database's error code, such as PostgreSQL's SQLSTATE.
 fn code(error: &DbErr) -> Option<Cow<'_, str>> {
     let (DbErr::Conn(RuntimeErr::SqlxError(cause))
     | DbErr::Exec(RuntimeErr::SqlxError(cause))

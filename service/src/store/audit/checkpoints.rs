@@ -1,4 +1,4 @@
-//! What was signed.
+//! Signs and loads audit log checkpoints. The inner `Err` of a result is a row that isn't a valid checkpoint.
 
 use crate::store::Tx;
 use crate::store::entities::audit_checkpoints as table;
@@ -10,11 +10,8 @@ use sea_orm::sea_query::OnConflict;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select, Set};
 use table::Column as C;
 
-/// The checkpoints of the events after a sequence up to another, in order; only those of one key if wanted.
-/// An export holds those of its own key.
-///
-/// # Errors
-/// Only internal ones; within, a row that is no checkpoint.
+/// Returns the checkpoints with a sequence in `(after, through]`, in order. Exports pass `key` to get only that key's
+/// checkpoints.
 pub async fn signed_within(
     tx: &Tx,
     organization: OrganizationId,
@@ -31,19 +28,13 @@ pub async fn signed_within(
     Ok(rows.into_iter().map(checkpoint).collect())
 }
 
-/// The checkpoint of the newest event that was signed, if any was.
-///
-/// # Errors
-/// As [`signed_within`].
+/// Returns the checkpoint with the highest sequence.
 pub async fn newest_signed(tx: &Tx, organization: OrganizationId) -> Result<Result<Option<Checkpoint>, Fault>, Error> {
     let newest = of(organization).order_by_desc(C::Sequence).order_by_desc(C::At).limit(1).one(&**tx).await?;
     Ok(newest.map(checkpoint).transpose())
 }
 
-/// The newest checkpoint of one key, of an event up to a sequence.
-///
-/// # Errors
-/// As [`signed_within`].
+/// Returns the latest checkpoint that `key` signed at or before sequence `through`.
 pub async fn newest_signed_by(
     tx: &Tx,
     organization: OrganizationId,
@@ -55,14 +46,15 @@ pub async fn newest_signed_by(
     Ok(newest.order_by_desc(C::Sequence).limit(1).one(&**tx).await?.map(checkpoint).transpose())
 }
 
-/// Whether anything was ever signed, in any organization.
+/// Whether any organization has a checkpoint.
 pub async fn any_signed(tx: &Tx) -> Result<bool, Error> {
     let one: Option<i64> =
         table::Entity::find().select_only().column(C::Sequence).limit(1).into_tuple().one(&**tx).await?;
     Ok(one.is_some())
 }
 
-/// Signs a place of a log that was verified. What the same key signed before stays as it was.
+/// Signs and stores a checkpoint at the head of a verified chain. An existing checkpoint by the same key isn't
+/// overwritten.
 pub async fn sign(tx: &Tx, chain: &Chain, key: &SigningKey, now: Timestamp) -> Result<Checkpoint, Error> {
     let (organization, sequence) = (chain.organization(), chain.sequence());
     let id = (organization.0, i64::try_from(sequence).or_internal()?, key.public().id().to_string());
@@ -80,13 +72,13 @@ pub async fn sign(tx: &Tx, chain: &Chain, key: &SigningKey, now: Timestamp) -> R
         key: Set(signed.key.to_string()),
         signature: Set(signed.signature.to_string()),
     };
-    // Another process may sign it at the same time.
+    // Another process can sign the same checkpoint concurrently.
     let once = OnConflict::columns([C::OrganizationId, C::Sequence, C::Key]).do_nothing().to_owned();
     table::Entity::insert(row).on_conflict(once).exec_without_returning(&**tx).await?;
     Ok(signed)
 }
 
-/// Databases keep microseconds, and what is signed must read back as it was.
+/// Databases store microseconds, and a signed time must read back unchanged.
 fn whole(at: Timestamp) -> Timestamp {
     chrono::SubsecRound::trunc_subsecs(at, 6)
 }

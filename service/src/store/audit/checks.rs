@@ -1,5 +1,7 @@
-//! How far an organization's log is verified. Whoever can write to the database can change this, too;
-//! so the checkpoints, and a sweep from the first event on, say what counts.
+//! Stores how far each organization's audit log has been verified.
+//!
+//! Anyone with write access to the database can change this too. Only the signed checkpoints, and a sweep that verifies
+//! the log from its first event, are authoritative.
 
 use crate::store::entities::audit_checks as table;
 use crate::store::{Tx, json};
@@ -10,19 +12,19 @@ use governance::ids::OrganizationId;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{EntityTrait, Iterable, Set};
 
-/// What is known of a log.
+/// The verification state of one organization's audit log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Check {
-    /// The last event that a round verified while it was new, and the hash there.
+    /// The last event covered by the incremental verification of new events. `hash` is the chain's hash at that event.
     pub sequence: u64,
     pub hash: Hash,
-    /// How far the sweep over the whole log is.
+    /// The last event that the current sweep of the whole log has verified.
     pub swept: u64,
     pub swept_hash: Hash,
-    /// When a sweep last came to the end.
+    /// The time when a sweep last reached the end of the log.
     pub swept_at: Option<Timestamp>,
     pub checked_at: Option<Timestamp>,
-    /// The first thing that is wrong, and when it was found.
+    /// The first fault in the log, and the time when it was found.
     pub fault: Option<(Fault, Timestamp)>,
 }
 
@@ -40,7 +42,7 @@ impl Default for Check {
     }
 }
 
-/// What is known of an organization's log; nothing where it was never looked at, or where that cannot be read.
+/// Loads an organization's progress. Returns the default if the row is missing or unreadable.
 pub async fn load_check(tx: &Tx, organization: OrganizationId) -> Result<Check, Error> {
     let row = table::Entity::find_by_id(organization.0).one(&**tx).await?;
     Ok(row.and_then(read).unwrap_or_default())
@@ -61,7 +63,6 @@ fn read(row: table::Model) -> Option<Check> {
     })
 }
 
-/// Keeps what is known.
 pub async fn save_check(tx: &Tx, organization: OrganizationId, check: &Check) -> Result<(), Error> {
     let number = |sequence: u64| i64::try_from(sequence).or_internal();
     let row = table::ActiveModel {

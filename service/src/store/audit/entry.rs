@@ -1,4 +1,4 @@
-//! From a row to what is hashed of it.
+//! Converts an event row to the entry that the hash chain covers.
 
 use crate::store::entities::events;
 use governance::audit::{Fault, FaultKind, Hash, Row, Seal, SealedEntry, UniqueValue};
@@ -6,7 +6,7 @@ use governance::ids::{ClusterId, EnvironmentId, EventId, MemberId, OrganizationI
 use governance::resources::Target;
 use serde::Deserialize;
 
-/// What happened, as its column holds it.
+/// The JSON in an event's `happening` column.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Stored {
@@ -15,11 +15,10 @@ struct Stored {
     detail: Option<UniqueValue>,
 }
 
-/// What is hashed of an event.
+/// Converts an event row to the entry that is hashed.
 ///
-/// # Errors
-/// A [`FaultKind::Edited`] where what happened or what proves it cannot be read, or where the row's kind is another. The
-/// kind stands twice in a row, and people would be shown the one while the other is proved.
+/// Fails with [`FaultKind::Edited`] if the `happening` column or the seal can't be parsed, or if the `kind` column
+/// differs from the kind in `happening`. Otherwise people could see one kind while the chain proves the other.
 pub fn entry(event: &events::Model) -> Result<SealedEntry, Fault> {
     let sequence = u64::try_from(event.sequence).unwrap_or_default();
     let edited = |says: String| Fault { sequence, kind: FaultKind::Edited, says };
@@ -53,7 +52,7 @@ pub fn entry(event: &events::Model) -> Result<SealedEntry, Fault> {
     })
 }
 
-/// How the chain covers the words of an event.
+/// Parses how the chain covers an event's text: directly, through a salt, or through an erasure proof.
 fn seal(event: &events::Model) -> Result<Seal, String> {
     match (&event.salt, &event.erased) {
         (None, None) => Ok(Seal::Plain),
@@ -63,10 +62,7 @@ fn seal(event: &events::Model) -> Result<Seal, String> {
     }
 }
 
-/// The same, with the hash that is stored with it.
-///
-/// # Errors
-/// As [`entry`], and where the stored hash is none.
+/// Like [`parse_entry`], but also parses the stored hash, and fails if that is malformed.
 pub fn row(event: &events::Model) -> Result<Row, Fault> {
     let entry = entry(event)?;
     let hash: Hash = event.hash.parse().map_err(|error| {

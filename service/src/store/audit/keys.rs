@@ -1,4 +1,4 @@
-//! The keys that sign checkpoints. One signs; those that signed before are known still.
+//! Stores the keys that sign checkpoints. Earlier keys are kept, to verify what they signed.
 
 use crate::Error;
 use crate::store::Tx;
@@ -7,12 +7,12 @@ use governance::Timestamp;
 use governance::audit::{Keys, PublicKey, SigningKey};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 
-/// Where a secret is kept.
+/// The location of a signing key's secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// In its row.
+    /// In the key's database row.
     Database,
-    /// Outside of the database.
+    /// In a file outside the database.
     File,
 }
 
@@ -25,16 +25,15 @@ impl Place {
     }
 }
 
-/// Every key that signs or signed. What cannot be read is none, so that what it signed shows as signed by a stranger.
+/// Returns all current and earlier public keys. Unreadable keys are skipped, so their checkpoints appear signed by an
+/// unknown key.
 pub async fn known_keys(tx: &Tx) -> Result<Keys, Error> {
     let rows = audit_keys::Entity::find().all(&**tx).await?;
     Ok(rows.iter().filter_map(|row| row.public_key.parse::<PublicKey>().ok()).collect())
 }
 
-/// The key whose secret the database keeps, if there is one.
-///
-/// # Errors
-/// Only internal ones; within, why the secret cannot be used, as a sentence without a full stop.
+/// Loads the signing key whose secret is in the database, if any. The inner `Err` says why the secret is unusable, in a
+/// sentence without a full stop.
 pub async fn kept_key(tx: &Tx) -> Result<Result<Option<SigningKey>, String>, Error> {
     let kept = audit_keys::Column::Place.eq(Place::Database.word());
     let Some(row) = audit_keys::Entity::find().filter(kept).one(&**tx).await? else { return Ok(Ok(None)) };
@@ -53,10 +52,9 @@ pub async fn kept_key(tx: &Tx) -> Result<Result<Option<SigningKey>, String>, Err
     })
 }
 
-/// Keeps a key: with its secret, or only what verifies. One that is known already stays as it is.
+/// Stores a public key, plus its secret if `location` is the database. Does nothing if the key is already stored.
 ///
-/// # Errors
-/// [`Error::Conflict`] where the database keeps another one's secret.
+/// Fails with [`Error::Conflict`] if the database already holds another key's secret.
 pub async fn keep_key(tx: &Tx, key: &SigningKey, place: Place, now: Timestamp) -> Result<(), Error> {
     let id = key.public().id().to_string();
     if audit_keys::Entity::find_by_id(&id).one(&**tx).await?.is_some() {

@@ -1,4 +1,4 @@
-//! Gives new events their salts and hashes.
+//! Adds salts and chained hashes to new events.
 
 use super::{entry, hash_of};
 use crate::store::Tx;
@@ -7,9 +7,10 @@ use crate::{Error, OrInternal, secret};
 use governance::audit::{Hash, link};
 use governance::ids::OrganizationId;
 
-/// Sets the salts and hashes of new rows of an organization, which follow each other and the newest event. The
-/// organization's counter is locked by this transaction, so nobody else appends in between. `newest` is the hash of the newest
-/// event, if it's known already.
+/// Sets the salts and hashes of consecutive new rows that follow the organization's newest event. `newest` is that
+/// event's hash, if already known.
+///
+/// The transaction must hold the lock on the organization's event counter, so that no one else appends in between.
 pub async fn link_new(
     tx: &Tx,
     organization: OrganizationId,
@@ -19,8 +20,8 @@ pub async fn link_new(
     let Some(first) = rows.first() else { return Ok(()) };
     let mut hash = match newest {
         Some(hash) => hash,
-        // Where the newest event is gone or holds no hash, the log is broken, which is found and told.
-        // Work goes on all the same.
+        // If the previous event or its hash is missing, the log is broken. Verification reports that, and appending
+        // still works.
         None => hash_of(tx, organization, first.sequence - 1).await?.unwrap_or(Hash::GENESIS),
     };
     for row in &mut *rows {

@@ -1,14 +1,14 @@
-//! The audit log's hash chain (docs/audit-format.md) as the database keeps it.
+//! Stores and verifies the audit log's hash chain (docs/audit-format.md).
 //!
-//! | file | what happens there |
+//! | module | purpose |
 //! |---|---|
-//! | `entry` | what is hashed of a row: the one way from a row to an [`SealedEntry`](governance::audit::SealedEntry), for all who append, verify and export |
-//! | `link` | gives new rows their hashes |
-//! | `rows` | reads rows in the log's order, whatever they hold |
-//! | `keys` | the keys that sign |
-//! | `checkpoints` | what they signed |
-//! | `walk` | follows the log and its checkpoints |
-//! | `checks` | how far it is verified |
+//! | `entry` | converts a row to a [`SealedEntry`](governance::audit::SealedEntry), for appending, verifying and exporting alike |
+//! | `hashing` | adds salts and hashes to new rows |
+//! | `rows` | reads rows in order, including corrupt ones |
+//! | `keys` | stores the signing keys |
+//! | `checkpoints` | stores signed checkpoints |
+//! | `verification` | verifies the chain and its checkpoints |
+//! | `progress` | stores how far the log has been verified |
 
 mod checkpoints;
 mod checks;

@@ -1,5 +1,5 @@
-//! Reads the log in its order. Somebody may have written anything into the rows, so each is read for
-//! itself, and what cannot be read is a fault of that row.
+//! Reads the audit log in order. Rows can have been tampered with, so each is parsed separately, and an unreadable row
+//! becomes a fault.
 
 use super::row;
 use crate::store::Tx;
@@ -13,7 +13,7 @@ use sea_orm::{
     QueryTrait,
 };
 
-/// The events after a sequence, at most `limit`. After one that cannot be read there are no more.
+/// Returns up to `limit` events after sequence `after`. The list ends at the first unreadable row.
 pub async fn rows_after(
     tx: &Tx,
     organization: OrganizationId,
@@ -39,7 +39,7 @@ pub async fn rows_after(
     Ok(rows)
 }
 
-/// Reads a row that should be the event `next`.
+/// Parses a raw row. `expected_sequence` identifies the row in the fault if a column can't be decoded.
 fn read(found: &QueryResult, next: u64) -> Result<Row, Fault> {
     let event = events::Model::from_query_result(found, "").map_err(|error| {
         let says = t!(audit.column_invalid, sequence = next, error);
@@ -48,7 +48,7 @@ fn read(found: &QueryResult, next: u64) -> Result<Row, Fault> {
     row(&event)
 }
 
-/// The hash that is stored with an event; `None` where there is no such event, or no hash.
+/// Returns an event's stored hash, or `None` if the event is missing or its hash is malformed.
 pub async fn hash_of(tx: &Tx, organization: OrganizationId, sequence: i64) -> Result<Option<Hash>, Error> {
     let hash: Option<String> = events::Entity::find()
         .select_only()
@@ -61,10 +61,7 @@ pub async fn hash_of(tx: &Tx, organization: OrganizationId, sequence: i64) -> Re
     Ok(hash.and_then(|hash| hash.parse().ok()))
 }
 
-/// The highest sequence that stands in the log, whoever wrote it; 0 in an empty one.
-///
-/// # Errors
-/// The database can't be read.
+/// Returns the highest sequence in the table, even if that row was inserted by hand. Returns 0 for an empty log.
 pub async fn last_sequence(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let last: Option<i64> = events::Entity::find()
         .select_only()
@@ -78,10 +75,7 @@ pub async fn last_sequence(tx: &Tx, organization: OrganizationId) -> Result<i64,
     Ok(last.unwrap_or_default())
 }
 
-/// How many events an organization had, by its counter.
-///
-/// # Errors
-/// The organization does not exist.
+/// Returns the number of events according to the organization's counter.
 pub async fn event_count(tx: &Tx, organization: OrganizationId) -> Result<u64, Error> {
     let count: Option<i64> = organizations::Entity::find_by_id(organization.0)
         .select_only()

@@ -1,4 +1,4 @@
-//! Follows the log, and compares it with what was signed.
+//! Verifies the audit log's hash chain and compares it with the signed checkpoints.
 
 use super::{event_count, hash_of, known_keys, load_check, newest_signed, rows_after, sign, signed_within};
 use crate::store::Tx;
@@ -7,15 +7,14 @@ use governance::Timestamp;
 use governance::audit::{Chain, Checkpoint, Fault, FaultKind, Hash, Keys, LOOK_AHEAD, Row, SigningKey};
 use governance::ids::OrganizationId;
 
-/// How many events are read at once.
 const BATCH: u64 = 1000;
 
-/// Why the end of a walk was not reached.
+/// The reason why a verification failed.
 #[derive(Debug)]
 pub enum Unsound {
-    /// The log is not what was recorded.
+    /// The log differs from what was recorded.
     Fault(Fault),
-    /// It could not be read.
+    /// The log couldn't be read.
     Error(Error),
 }
 
@@ -31,7 +30,7 @@ impl From<Error> for Unsound {
     }
 }
 
-/// Where a sound log is needed, a fault is a conflict with what is there.
+/// A fault becomes [`Error::Conflict`] for operations that require an intact log.
 impl From<Unsound> for Error {
     fn from(unsound: Unsound) -> Self {
         match unsound {
@@ -41,18 +40,16 @@ impl From<Unsound> for Error {
     }
 }
 
-/// Whether a walk came to the newest event.
+/// Whether [`verify_events`] reached the newest event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
     Reached,
-    /// There are more than it was to look at.
+    /// Verification stopped at `max_events`, so more events can follow.
     Ahead,
 }
 
-/// Follows a chain over at most `most` events, each checkpoint on the way included.
-///
-/// # Errors
-/// The first fault; the chain stands before it.
+/// Advances `chain` over up to `max_events` events, verifying them and their checkpoints. On a fault, `chain` stops
+/// before the faulty event.
 pub async fn walk(tx: &Tx, chain: &mut Chain, keys: &Keys, most: u64) -> Result<End, Unsound> {
     let mut left = most;
     while left > 0 {
@@ -79,7 +76,7 @@ fn follow(chain: &mut Chain, rows: Vec<Result<Row, Fault>>, signed: &[Checkpoint
         let (now, later) = rest.split_at(rest.partition_point(|(entry, _)| entry.sequence <= checkpoint.sequence));
         chain.check(now)?;
         rest = later;
-        // A checkpoint further on than the log is looked at where the log ends.
+        // A checkpoint beyond the end of the log is handled by `verify_log_length`.
         if chain.sequence() == checkpoint.sequence {
             keys.check(chain, checkpoint)?;
         }
@@ -89,7 +86,7 @@ fn follow(chain: &mut Chain, rows: Vec<Result<Row, Fault>>, signed: &[Checkpoint
     bad.map_or(Ok(()), Err)
 }
 
-/// The rows up to the first that cannot be read, and what is wrong with that one.
+/// Returns the rows before the first unreadable one, and that row's fault.
 fn readable(rows: Vec<Result<Row, Fault>>) -> (Vec<Row>, Option<Fault>) {
     let mut sound = Vec::with_capacity(rows.len());
     for row in rows {
@@ -101,16 +98,16 @@ fn readable(rows: Vec<Result<Row, Fault>>) -> (Vec<Row>, Option<Fault>) {
     (sound, None)
 }
 
-/// Names a fault before which the chain stands with the rows that follow, which tell more of it.
+/// Diagnoses a fault more precisely by reading ahead from the position of `chain`.
 async fn named(tx: &Tx, chain: &mut Chain, fault: Fault) -> Result<Fault, Error> {
     let rows = rows_after(tx, chain.organization(), chain.sequence(), LOOK_AHEAD as u64).await?;
     let (sound, _) = readable(rows);
-    // Where these fit, it was a checkpoint that did not.
+    // If these rows verify, the fault was in a checkpoint.
     Ok(chain.clone().check(&sound).err().unwrap_or(fault))
 }
 
-/// Compares the end of the log, where the chain stands, with what must be there: what the organization's
-/// counter says, the newest checkpoint, and what was verified earlier. A cut end is a fault, and so is more than there should be.
+/// Compares the position of `chain`, at the end of the log, with the organization's counter, the latest checkpoint and
+/// the last `verified` sequence. A truncated log is a fault, and so are extra events.
 async fn look_at_end(tx: &Tx, chain: &Chain, verified: u64) -> Result<(), Unsound> {
     let count = event_count(tx, chain.organization()).await?;
     let signed = newest_signed(tx, chain.organization()).await??.map_or(0, |checkpoint| checkpoint.sequence);
@@ -121,10 +118,7 @@ async fn look_at_end(tx: &Tx, chain: &Chain, verified: u64) -> Result<(), Unsoun
     Ok(chain.check_head(count)?)
 }
 
-/// The first fault of a whole log, from the first event to the newest, if there is any.
-///
-/// # Errors
-/// The log cannot be read.
+/// Verifies the whole log and returns its first fault, if any.
 pub async fn first_fault(tx: &Tx, organization: OrganizationId) -> Result<Option<Fault>, Error> {
     let keys = known_keys(tx).await?;
     let mut chain = Chain::start(organization);
@@ -140,11 +134,8 @@ pub async fn first_fault(tx: &Tx, organization: OrganizationId) -> Result<Option
     }
 }
 
-/// The newest event's place, verified from the newest checkpoint on: what may be signed. What was verified
-/// earlier must stand where it stood.
-///
-/// # Errors
-/// The first fault.
+/// Verifies the log from the latest checkpoint to the newest event, and returns the chain, ready to sign. The last
+/// event verified earlier must still have the same hash.
 pub async fn verified_head(tx: &Tx, organization: OrganizationId, keys: &Keys) -> Result<Chain, Unsound> {
     let signed = newest_signed(tx, organization).await??;
     let mut chain = match &signed {
@@ -153,7 +144,7 @@ pub async fn verified_head(tx: &Tx, organization: OrganizationId, keys: &Keys) -
             if stands(tx, organization, signed.sequence, signed.hash).await? {
                 Chain::resume(organization, signed.sequence, signed.hash)
             } else {
-                // Something before it was changed; from the start it can be named.
+                // The log was changed at or before the checkpoint. Verify from the start to locate the change.
                 Chain::start(organization)
             }
         }
@@ -162,7 +153,7 @@ pub async fn verified_head(tx: &Tx, organization: OrganizationId, keys: &Keys) -
     walk(tx, &mut chain, keys, u64::MAX).await?;
     let known = load_check(tx, organization).await?;
     look_at_end(tx, &chain, known.sequence).await?;
-    // Up to a checkpoint, its signature says more than what anybody can write.
+    // Up to the checkpoint, trust its signature over the stored progress, which anyone with database access can edit.
     let vouched = signed.map_or(0, |signed| signed.sequence);
     if known.sequence > vouched && !stands(tx, organization, known.sequence, known.hash).await? {
         return Err(rewritten(vouched + 1, known.sequence).into());
@@ -175,17 +166,13 @@ async fn stands(tx: &Tx, organization: OrganizationId, sequence: u64, hash: Hash
     Ok(hash_of(tx, organization, sequence).await? == Some(hash))
 }
 
-/// The hashes fit in themselves, but not what was verified earlier.
+/// Builds the fault for a chain that is consistent in itself, but differs from the one verified earlier.
 fn rewritten(first: u64, verified: u64) -> Fault {
     let says = t!(audit.rewritten, verified, first);
     Fault { sequence: first, kind: FaultKind::CheckpointMismatch, says }
 }
 
-/// The newest event's place, of a log in which no fault was found so far, now included: where [`checkpoint`]
-/// goes on.
-///
-/// # Errors
-/// The first fault, also one that was found earlier.
+/// Like [`verified_head`], but also fails if a fault was found earlier. Pass the result to [`checkpoint_head`].
 pub async fn proven(tx: &Tx, organization: OrganizationId) -> Result<Chain, Unsound> {
     if let Some((fault, _)) = load_check(tx, organization).await?.fault {
         return Err(fault.into());
@@ -193,11 +180,11 @@ pub async fn proven(tx: &Tx, organization: OrganizationId) -> Result<Chain, Unso
     verified_head(tx, organization, &known_keys(tx).await?).await
 }
 
-/// Signs the newest event, once what came after a place that was proven is verified, too. That should be little: where
-/// the transaction has locked the organization, which makes it the newest event until the end, all who append wait.
+/// Verifies the events after `chain`, then signs the newest one. A broken log is never signed, so this fails on any
+/// fault, including one recorded in the meantime.
 ///
-/// # Errors
-/// The first fault, also one that was found meanwhile: nothing is signed over a broken log.
+/// `chain` should be recent. If the transaction has locked the organization to keep the head fixed, all appends wait
+/// for it.
 pub async fn checkpoint(tx: &Tx, mut proven: Chain, key: &SigningKey, now: Timestamp) -> Result<Checkpoint, Unsound> {
     let known = load_check(tx, proven.organization()).await?;
     if let Some((fault, _)) = known.fault {

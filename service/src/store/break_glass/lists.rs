@@ -1,4 +1,4 @@
-//! Lists for the worker, and of what belongs to sessions.
+//! Queries for the break-glass worker, and for the requests that sessions bypassed.
 
 use super::{C, of, rows};
 use crate::Error;
@@ -12,7 +12,7 @@ use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, Quer
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// Sessions of all organizations whose time has come and whose end is not written down.
+/// Returns the expired sessions whose end isn't recorded yet, in all organizations.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, BreakGlassSessionId)>, Error> {
     let query = rows::Entity::find().filter(C::EndedAt.is_null()).filter(C::EndsAt.lte(now));
     let query = query.order_by_asc(C::EndsAt).limit(limit).select_only().columns([C::OrganizationId, C::Id]);
@@ -20,22 +20,21 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(Organizatio
     Ok(rows.into_iter().map(|(organization, id)| (OrganizationId(organization), BreakGlassSessionId(id))).collect())
 }
 
-/// The organizations with sessions that are over, not reviewed, and not told to be overdue.
+/// Returns the organizations with ended sessions that are neither reviewed nor reported as overdue.
 pub async fn debtors(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
     let query = rows::Entity::find().filter(owes()).select_only().column(C::OrganizationId).distinct();
     let ids: Vec<Uuid> = query.into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(OrganizationId).collect())
 }
 
-/// Those of one organization of whose reviews there may be something to tell: that they are overdue, or due
-/// soon where nobody was reminded yet. What is due first comes first.
+/// Returns the sessions whose review can need a reminder or an overdue report, earliest deadline first.
 pub async fn untold(
     tx: &Tx,
     organization: OrganizationId,
     now: Timestamp,
     limit: u64,
 ) -> Result<Vec<BreakGlassSessionId>, Error> {
-    // Some of these are not due soon yet: whoever tells looks again.
+    // This includes some reviews that aren't due soon yet. The caller checks each one.
     let ahead = C::ReviewDueAt.lte(now + Owed::EARLIEST_REMINDER);
     let told = Condition::any().add(Condition::all().add(C::RemindedAt.is_null()).add(ahead));
     let told = told.add(C::ReviewDueAt.lte(now));
@@ -44,11 +43,12 @@ pub async fn untold(
     Ok(ids.into_iter().map(BreakGlassSessionId).collect())
 }
 
+/// Matches ended sessions that are neither reviewed nor reported as overdue.
 fn owes() -> Condition {
     Condition::all().add(C::ReviewedAt.is_null()).add(C::EndedAt.is_not_null()).add(C::OverdueAt.is_null())
 }
 
-/// The requests that a session bypassed, the oldest first; only those that are approved still if wanted.
+/// Returns the requests that bypassed approval through a session, oldest first.
 pub async fn bypassed(
     tx: &Tx,
     organization: OrganizationId,
@@ -71,7 +71,7 @@ pub async fn bypassed(
     Ok(ids.into_iter().map(RequestId).collect())
 }
 
-/// How many requests each of these sessions bypassed.
+/// Returns the number of bypassed requests for each session.
 pub async fn how_many(
     tx: &Tx,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,

@@ -1,4 +1,4 @@
-//! Break-glass sessions, and what their reviews found.
+//! Stores break-glass sessions, their reviews and their follow-ups.
 
 mod lists;
 mod reviews;
@@ -21,17 +21,18 @@ use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QueryOrder, Sele
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// A session as the database has it.
+/// A break-glass session with its review state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StoredSession {
     pub session: Session,
     pub reviewed: Option<Reviewed>,
-    /// When those who may review it were reminded, and when it was told to be overdue.
+    /// The time when the reviewers were reminded.
     pub reminded_at: Option<Timestamp>,
+    /// The time when the review was reported as overdue.
     pub overdue_at: Option<Timestamp>,
 }
 
-/// A review as it is kept.
+/// The stored review of a break-glass session.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Reviewed {
     pub at: Timestamp,
@@ -47,6 +48,7 @@ fn of(organization: OrganizationId) -> Select<rows::Entity> {
     rows::Entity::find().filter(C::OrganizationId.eq(organization.0))
 }
 
+/// Converts rows to sessions, loading the follow-ups of their reviews.
 async fn kept(tx: &Tx, rows: Vec<rows::Model>) -> Result<Vec<StoredSession>, Error> {
     let asked = follow_ups::Entity::find()
         .filter(follow_ups::Column::SessionId.is_in(rows.iter().map(|row| row.id)))
@@ -81,7 +83,7 @@ fn session(row: &rows::Model) -> Result<Session, Error> {
     let revoked = row.revoked_by.map(|by| (MemberId(by), row.revoked_because.clone()));
     let end = row.ended_at.zip(row.review_due_at).map(|(at, review_due)| End { at, revoked, review_due });
     if end.is_none() && row.ended_at.is_some() {
-        return Err(Error::internal("an ended break-glass session does not say by when its review is due"));
+        return Err(Error::internal("an ended break-glass session has no review deadline"));
     }
     Ok(Session {
         id: BreakGlassSessionId(row.id),

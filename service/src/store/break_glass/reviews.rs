@@ -1,4 +1,4 @@
-//! The review that a session owes: that it was reminded of, what it found, and what it asked for.
+//! Stores the reviews of break-glass sessions, their reminders and their follow-ups.
 
 use super::{C, StoredSession, follow_ups, read, rows};
 use crate::Error;
@@ -11,7 +11,7 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 use uuid::Uuid;
 
-/// A follow-up with the session whose review asked for it, if there is one.
+/// Finds a follow-up and the session whose review created it.
 pub async fn by_follow_up(
     tx: &Tx,
     organization: OrganizationId,
@@ -28,10 +28,9 @@ pub async fn by_follow_up(
     Ok(found.map(|found| (kept, found)))
 }
 
-/// Writes down a review, and appends its events.
+/// Stores a review with its follow-ups, and appends its events.
 ///
-/// # Errors
-/// [`governance::Refusal::AlreadyReviewed`] where somebody else was faster.
+/// Fails with [`governance::Refusal::AlreadyReviewed`] if someone else reviewed the session first.
 pub async fn review(
     tx: &Tx,
     organization: OrganizationId,
@@ -72,7 +71,7 @@ pub async fn review(
     events::append(tx, organization, step.events()).await.map(drop)
 }
 
-/// Writes down that a follow-up is done, and appends its events.
+/// Marks a follow-up as done and appends its events.
 pub async fn follow_up_done(
     tx: &Tx,
     organization: OrganizationId,
@@ -88,7 +87,7 @@ pub async fn follow_up_done(
     events::append(tx, organization, step.events()).await.map(drop)
 }
 
-/// Follow-ups of all organizations that are due on a day at the latest, not done, and not told to be overdue.
+/// Returns the open follow-ups that are due on or before `day` and not yet marked as overdue, in all organizations.
 pub async fn open_until(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<(OrganizationId, FollowUpId)>, Error> {
     use follow_ups::Column;
     let query = follow_ups::Entity::find().filter(Column::DoneAt.is_null()).filter(Column::OverdueAt.is_null());
@@ -98,8 +97,8 @@ pub async fn open_until(tx: &Tx, day: NaiveDate, limit: u64) -> Result<Vec<(Orga
     Ok(rows.into_iter().map(|(organization, id)| (OrganizationId(organization), FollowUpId(id))).collect())
 }
 
-/// Writes down that a follow-up was told to be overdue, and appends its events. `false` where that, or that it
-/// is done, is written already: nothing is told then.
+/// Marks a follow-up as overdue and appends its events. Returns `false` and appends nothing if the follow-up is already
+/// done or marked.
 pub async fn follow_up_overdue(
     tx: &Tx,
     organization: OrganizationId,
@@ -121,7 +120,7 @@ pub async fn follow_up_overdue(
     Ok(true)
 }
 
-/// Writes down that a review was reminded of or told to be overdue, and appends its events.
+/// Records that a review's reminder or, if `overdue`, its overdue report was sent, and appends its events.
 pub async fn told(
     tx: &Tx,
     organization: OrganizationId,

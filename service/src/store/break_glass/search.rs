@@ -1,8 +1,7 @@
-//! Finding sessions for lists.
+//! Filters and paginates break-glass sessions.
 //!
-//! Sessions are walked along an index that stands in the order of the list, from where the last page ended until the page
-//! is full. So a page costs the same however many sessions there were. `service/tests/break_glass_plans.rs` checks how both
-//! databases run it.
+//! Each page scans an index in list order, from the cursor until the page is full. So its cost doesn't depend on the
+//! total number of sessions. `service/tests/break_glass_plans.rs` checks the query plans on both databases.
 
 use super::{C, StoredSession, kept, of, over, rows};
 use crate::Error;
@@ -19,23 +18,23 @@ use sea_orm::{ColumnTrait, Condition, EntityTrait, PaginatorTrait, QueryFilter, 
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// Which sessions a list shows.
+/// Filters sessions by their state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Which {
-    /// Active at an instant.
+    /// Active at the given time.
     Active(Timestamp),
-    /// Over at an instant.
+    /// Ended by the given time.
     Over(Timestamp),
-    /// Over at an instant and not reviewed, the oldest first.
+    /// Ended by the given time and not reviewed. Listed oldest first.
     Owing(Timestamp),
-    /// Not reviewed although the review was due, the oldest first. `within` is the time for reviews of sessions whose end
-    /// isn't written down yet.
+    /// Not reviewed, and past the review deadline at time `at`. Listed oldest first.
     Overdue {
         at: Timestamp,
+        /// The time allowed for a review. Used for sessions whose end, and so their deadline, isn't recorded yet.
         within: TimeDelta,
     },
     Reviewed,
-    /// Reviewed, and found to be justified or not.
+    /// Reviewed with the given verdict.
     Found {
         justified: bool,
     },
@@ -43,14 +42,14 @@ pub enum Which {
     All,
 }
 
-/// What to look for; absent parts do not restrict.
+/// The filters of a session list. `None` matches all sessions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Criteria {
     pub which: Which,
     pub holder: Option<MemberId>,
-    /// Started not before.
+    /// The earliest start time, inclusive.
     pub from: Option<Timestamp>,
-    /// Started before.
+    /// The latest start time, exclusive.
     pub until: Option<Timestamp>,
 }
 
@@ -60,10 +59,10 @@ impl Criteria {
     }
 }
 
-/// Where a session stands in a list.
+/// A pagination cursor: the start time and id of a session.
 pub type Position = (Timestamp, BreakGlassSessionId);
 
-/// Sessions that fit, the newest first (but see [`Which`]), after a position.
+/// Returns the matching sessions after the cursor, newest first unless the [`SessionStateFilter`] says otherwise.
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
@@ -74,7 +73,7 @@ pub async fn find(
     kept(tx, select(organization, criteria, after, limit).all(&**tx).await?).await
 }
 
-/// The statement of [`find`].
+/// Builds the query for [`find`].
 pub fn select(
     organization: OrganizationId,
     criteria: &Criteria,
@@ -82,7 +81,7 @@ pub fn select(
     limit: u64,
 ) -> Select<rows::Entity> {
     let oldest_first = criteria.oldest_first();
-    // SQLite goes along its index from one bound alone: the position, unless the span of time is narrower.
+    // SQLite seeks its index with only one bound. Use the cursor, unless the time range is narrower.
     let (from, until) = match after {
         Some((at, _)) if oldest_first => (criteria.from.filter(|from| *from > at), criteria.until),
         Some((at, _)) => (criteria.from, criteria.until.filter(|until| *until <= at)),
@@ -112,7 +111,7 @@ pub fn select(
     query.limit(limit)
 }
 
-/// How many sessions of an organization such a list holds in all.
+/// Counts an organization's sessions in the given state.
 pub async fn count(tx: &Tx, organization: OrganizationId, which: Which) -> Result<u64, Error> {
     Ok(those(organization, which).count(&**tx).await?)
 }
@@ -121,7 +120,7 @@ fn those(organization: OrganizationId, which: Which) -> Select<rows::Entity> {
     let all = of(organization);
     match which {
         Which::All => all,
-        // What is active has no review: said here, it is found among the few without one.
+        // Active sessions have no review. The redundant filter limits the scan to the few unreviewed sessions.
         Which::Active(at) => all.filter(C::ReviewedAt.is_null()).filter(C::EndedAt.is_null()).filter(C::EndsAt.gt(at)),
         Which::Over(at) => all.filter(over(at)),
         Which::Owing(at) => all.filter(C::ReviewedAt.is_null()).filter(over(at)),
@@ -131,13 +130,13 @@ fn those(organization: OrganizationId, which: Which) -> Select<rows::Entity> {
         }
         Which::Reviewed => all.filter(C::ReviewedAt.is_not_null()),
         Which::Found { justified: true } => all.filter(common(C::Justified.eq(true))),
-        // Just so, since SQLite compares it with the condition of the index.
+        // SQLite only uses the partial index if this expression matches the index's condition exactly.
         Which::Found { justified: false } => all.filter(Expr::col((rows::Entity, C::Justified)).not()),
     }
 }
 
-/// What each of these sessions skipped, as the events tell it. An event that cannot be read is left out: verifying the log
-/// says that it is there.
+/// Returns the policies and freezes that each session skipped, according to its events. Unreadable events are ignored
+/// here, because verifying the audit log reports them.
 pub async fn skipped(
     tx: &Tx,
     organization: OrganizationId,
@@ -154,8 +153,8 @@ pub async fn skipped(
     Ok(skipped)
 }
 
-/// The statement of [`skipped`]. A pipeline can skip the same policies for hundreds of requests. Their events differ only in
-/// the seconds that were left, the number at the end, so the database gives one of them.
+/// Builds the query for [`load_skipped`]. A pipeline can skip the same policies for hundreds of requests. Those events
+/// differ only in their trailing number, the seconds left, so the query returns one per group.
 pub fn select_skips(
     organization: OrganizationId,
     ids: impl IntoIterator<Item = BreakGlassSessionId>,
@@ -167,7 +166,7 @@ pub fn select_skips(
         .column_as(log::Column::Happening.min(), "event")
         .filter(log::Column::OrganizationId.eq(organization.0))
         .filter(log::Column::SessionId.is_in(ids.into_iter().map(|id| id.0)))
-        // Not along the index of kinds, where all that was ever skipped stands.
+        // Avoid the index on `kind`, which would scan every bypass ever recorded.
         .filter(common(log::Column::Kind.eq(EventKind::BreakGlassBypassed.key())))
         .group_by(log::Column::SessionId)
         .group_by(alike)

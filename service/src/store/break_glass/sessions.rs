@@ -1,4 +1,4 @@
-//! One session: its start, its end, and what a member's earlier ones say.
+//! Inserts, loads and ends break-glass sessions.
 
 use super::{C, StoredSession, json, kept, of, over, rows, session};
 use crate::store::{Tx, events};
@@ -9,22 +9,19 @@ use governance::{Facts, Timestamp};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set};
 
-/// The sessions whose end is not written down yet, by id.
+/// Returns the sessions whose end isn't recorded yet, ordered by id.
 pub async fn unended(tx: &Tx, organization: OrganizationId) -> Result<Vec<Session>, Error> {
     let rows = of(organization).filter(C::EndedAt.is_null()).order_by_asc(C::Id).all(&**tx).await?;
     rows.iter().map(session).collect()
 }
 
-/// A session. Whoever changes one has locked the organization before.
-///
-/// # Errors
-/// [`Error::NotFound`], also for another organization's.
+/// Loads a session. To change it, lock the organization first.
 pub async fn read(tx: &Tx, organization: OrganizationId, id: BreakGlassSessionId) -> Result<StoredSession, Error> {
     let row = of(organization).filter(C::Id.eq(id.0)).one(&**tx).await?;
     kept(tx, row.into_iter().collect()).await?.pop().ok_or(Error::NotFound(t!(errors.break_glass_session)))
 }
 
-/// The session that a request asked for, if it became one.
+/// Finds the session that a break-glass request started, if any.
 pub async fn by_request(
     tx: &Tx,
     organization: OrganizationId,
@@ -34,7 +31,8 @@ pub async fn by_request(
     Ok(kept(tx, row.into_iter().collect()).await?.pop())
 }
 
-/// What a member's sessions say about the next one within these limits; `month` is where this month starts.
+/// Loads the part of a member's session history that `limits` apply to. `month_start` is the start of the current
+/// month.
 pub async fn past(
     tx: &Tx,
     organization: OrganizationId,
@@ -55,10 +53,8 @@ pub async fn past(
     })
 }
 
-/// Adds a session and appends its events.
-///
-/// # Errors
-/// [`Error::Conflict`] where the holder has an active one.
+/// Inserts a session and appends its events. Fails with [`Error::Conflict`] if the holder already has an active
+/// session.
 pub async fn insert(tx: &Tx, organization: OrganizationId, step: &Step) -> Result<(), Error> {
     let session = &step.session;
     let row = rows::ActiveModel {
@@ -87,10 +83,7 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, step: &Step) -> Resul
     events::append(tx, organization, step.events()).await.map(drop)
 }
 
-/// Writes down that a session's time came, unless that is written down already. The organization is locked.
-///
-/// # Errors
-/// As [`end`].
+/// Records the end of a session if it has expired and has no recorded end. The organization must be locked.
 pub async fn end_if_due(
     tx: &Tx,
     organization: OrganizationId,
@@ -104,12 +97,11 @@ pub async fn end_if_due(
     }
 }
 
-/// Writes down the end of a session and appends its events. The organization is locked.
+/// Records the end of a session and appends its events. The organization must be locked.
 ///
-/// # Errors
-/// [`Error::Conflict`] where its end was written down before.
+/// Fails with [`Error::Conflict`] if the end is already recorded.
 pub async fn end(tx: &Tx, organization: OrganizationId, step: &Step) -> Result<(), Error> {
-    let end = step.session.end.as_ref().ok_or_else(|| Error::internal("a session that ends has an end"))?;
+    let end = step.session.end.as_ref().ok_or_else(|| Error::internal("failed to end a break-glass session: it has no end time"))?;
     let changed = rows::Entity::update_many()
         .col_expr(C::EndedAt, Expr::value(end.at))
         .col_expr(C::ReviewDueAt, Expr::value(end.review_due))

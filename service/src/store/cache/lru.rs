@@ -11,7 +11,7 @@ pub(crate) struct OrgCache<T>(Arc<Mutex<Entries<T>>>);
 #[derive(Debug)]
 struct Entries<T> {
     by_organization: BTreeMap<OrganizationId, Entry<T>>,
-    /// Goes up with each use, to order the entries.
+    /// A counter that increases with each access, to order the entries by last use.
     clock: u64,
 }
 

@@ -1,7 +1,7 @@
-//! Which requests can have reached or lost their quorum since this process last checked.
+//! Tracks which requests can have reached or lost their quorum since this process last checked.
 //!
-//! A quorum depends on the facts and on the request, and no request changes without an event. So while the facts stay, only
-//! requests with new events are read.
+//! A quorum depends on the facts and the request, and every change to a request records an event. So while the facts
+//! are unchanged, only requests with new events need a check.
 
 use super::lock;
 use crate::Error;
@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 const STATES: [StateName; 2] = [StateName::Pending, StateName::Approved];
 
-/// How far an organization has come.
+/// An organization's facts version and newest event sequence, which together identify its state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mark {
     pub organization: OrganizationId,
@@ -26,17 +26,17 @@ pub struct Mark {
     event_sequence: i64,
 }
 
-/// For each organization, when the state of every request last agreed with its quorum; cheap to clone.
+/// For each organization, the last watermark at which every request's state agreed with its quorum. Cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Checked(Arc<Mutex<BTreeMap<OrganizationId, Mark>>>);
 
 impl Checked {
-    /// Notes that all agreed.
+    /// Records that all requests agreed with their quorums at `mark`.
     pub(crate) fn note(&self, mark: Mark) {
         lock(&self.0).insert(mark.organization, mark);
     }
 
-    /// The ids of the requests to check.
+    /// Returns the ids of the requests whose quorum can have changed between the last check and `current`.
     pub(crate) async fn since(&self, tx: &Tx, now: Mark) -> Result<Vec<Uuid>, Error> {
         let before = lock(&self.0).get(&now.organization).copied();
         match before {
@@ -66,7 +66,7 @@ impl Checked {
     }
 }
 
-/// How far each organization has come.
+/// Returns the current watermark of every organization.
 pub(crate) async fn marks(tx: &Tx) -> Result<Vec<Mark>, Error> {
     use organizations::Column as C;
     let all = organizations::Entity::find().select_only().columns([C::Id, C::FactsVersion, C::EventSequence]);
@@ -75,7 +75,7 @@ pub(crate) async fn marks(tx: &Tx) -> Result<Vec<Mark>, Error> {
     Ok(all.into_tuple().all(&**tx).await?.into_iter().map(mark).collect())
 }
 
-/// Those of some requests that are pending or approved, and that someone reviewed.
+/// Loads the requests among `ids` that are pending or approved and have at least one review.
 pub(crate) async fn reviewed(tx: &Tx, ids: &[Uuid], now: Timestamp) -> Result<Vec<Request>, Error> {
     let is_open = Condition::all().add(requests::Column::State.is_in(STATES.map(StateName::word)));
     let rows = requests::Entity::find().filter(requests::Column::Id.is_in(ids.to_vec())).filter(common(is_open));

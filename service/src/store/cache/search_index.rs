@@ -1,10 +1,9 @@
-//! The targets and reasons of requests, in memory. A search asks here which requests can have its words, so that a rare word
-//! doesn't make the database read every request.
+//! An in-memory index of requests' targets and reasons. It narrows a search to candidates, so that a rare word doesn't
+//! make the database scan every request.
 //!
-//! None of these ever changes in a request, and an organization counts its requests. So a reader reads only the requests
-//! behind those that are known, along an index, and all others are looked through in memory, equally fast on
-//! both databases. All of them are read at the first search after a start, after a failover that lost requests, and after a
-//! person was erased, whose reasons can be gone.
+//! These texts don't change, and requests are numbered in order. So a reader only loads the requests after the last
+//! indexed number, and scans the rest in memory, equally fast on both databases. The index is rebuilt by the first
+//! search after a start, after a failover that lost requests, and after an erasure, which can remove reasons.
 
 use super::{OrgCache, lock};
 use crate::Error;
@@ -18,38 +17,37 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Se
 use std::collections::VecDeque;
 use uuid::Uuid;
 
-/// How many of an organization's requests are found by their words: the newest ones.
+/// Only this many of an organization's newest requests are indexed.
 const NEWEST: i64 = 100_000;
 
-/// How many requests one statement reads, so that others get their turn in between.
+/// The number of requests per query. Limited so that other queries can run in between.
 const PART: u64 = 5_000;
 
-/// How many requests share a [`Block`].
 const BLOCK: usize = 128;
 
-/// How much of a reason counts, in characters.
 const REASON_MOST: usize = 300;
 
-/// How many requests of all organizations together are kept: some 25 MB, and 100 with long reasons.
+/// The limit for all organizations together: about 25 MB, or 100 MB with long reasons.
 const REQUESTS: usize = 250_000;
 
-/// The texts of an organization's requests, the oldest first.
+/// The searchable texts of one organization's requests, oldest first.
 #[derive(Debug, Default)]
 pub(crate) struct Texts {
-    /// How many people were erased when they were read.
+    /// The organization's count of erased people when the index was built.
     erased: i64,
-    /// The number of the newest request that was read.
+    /// The number of the newest indexed request.
     newest: i64,
     blocks: VecDeque<Block>,
 }
 
-/// Texts that follow each other, in one string. That takes less memory, and one search tells whether any of them has a word.
+/// The texts of consecutive requests, joined into one string. This saves memory, and one scan can rule out the whole
+/// block.
 #[derive(Debug, Default)]
 struct Block {
-    /// As [`names::search_key`] gives them, each on a line.
+    /// One [`names::search_key`] per line, for each request.
     keys: String,
     texts: Vec<Text>,
-    /// Whether any of them is inexact.
+    /// Whether the key of any request in the block is truncated.
     has_inexact: bool,
 }
 
@@ -57,15 +55,15 @@ struct Block {
 struct Text {
     number: i64,
     id: Uuid,
-    /// Whether its key lacks the end of a long reason.
+    /// Whether the key lacks the end of a long reason.
     is_inexact: bool,
 }
 
-/// The requests whose target or reason can have a text.
+/// The requests whose target or reason can match a search.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::store) struct Candidates {
     pub ids: Vec<Uuid>,
-    /// Requests up to this number are too old to be in memory, so any of them can have it, too.
+    /// Requests up to this number are too old to be indexed, so any of them can match too.
     pub unknown_through: i64,
 }
 
@@ -74,7 +72,8 @@ pub(in crate::store) type SearchIndexCache = OrgCache<Texts>;
 /// The columns of [`select`].
 type Row = (Uuid, i64, String, String);
 
-/// The requests that can have all these search keys; `None` if there are more than `most`.
+/// Returns the requests that can contain all `words`, given as search keys. Returns `None` if there are more than
+/// `limit`.
 pub(in crate::store) async fn candidates(
     tx: &Tx,
     organization: OrganizationId,
@@ -84,7 +83,7 @@ pub(in crate::store) async fn candidates(
     look(tx, organization, |texts, newest| texts.candidates(newest, words, most)).await
 }
 
-/// Reads the requests that are new, and gives `work` the texts with the number of the newest that the transaction sees.
+/// Indexes new requests, then calls `work` with the index and the newest request number that the transaction sees.
 async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts, i64) -> T) -> Result<T, Error> {
     let snapshot = snapshot(tx, organization).await?;
     let newest = snapshot.row.request_sequence;
@@ -97,14 +96,15 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
     if let Some((number, id)) = last
         && numbered(tx, organization, number).await? != Some(RequestId(id))
     {
-        // The database lost it, and gave its number again.
+        // A failover lost this request, and its number was reused.
         *lock(&kept) = Texts { erased, ..Texts::default() };
     }
     loop {
         let known = {
             let texts = lock(&kept);
             if texts.erased != erased {
-                // Another reader sees more erasures or fewer, and has started again. Both can't have their way.
+                // Another reader sees a different erasure count and has reset the index. Use an empty index instead of
+                // resetting it again.
                 return Ok(work(&Texts::default(), newest));
             }
             if texts.newest >= newest {
@@ -120,7 +120,7 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
         if rows.is_empty() {
             return Ok(work(&texts, newest));
         }
-        // Another reader may have started again meanwhile. These rows would then leave a gap.
+        // If another reader has reset the index in the meantime, these rows would leave a gap.
         if texts.newest.max(newest - NEWEST) >= known {
             texts.add(rows);
         }
@@ -129,7 +129,7 @@ async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&Texts
 }
 
 impl Texts {
-    /// Adds newer requests, which come in their order. Another reader may have added some of them.
+    /// Adds requests, which must be sorted by number. Skips any that another reader has already added.
     fn add(&mut self, rows: Vec<Row>) {
         for (id, number, target, reason) in rows {
             if number <= self.newest {
@@ -147,8 +147,9 @@ impl Texts {
         while self.blocks.pop_front_if(is_old).is_some() {}
     }
 
-    /// The texts that fit, the newest first, from the number `newest` down: others may have read requests that a transaction
-    /// doesn't see yet. `fits` gets a key and whether it's inexact. It gets each whole block first, in the same way.
+    /// Returns the matching requests, newest first. Ignores numbers above `newest`, which the transaction can't see
+    /// yet. `is_match` receives a key and whether it's truncated, first for a whole block and then for each of its
+    /// requests.
     fn search(&self, newest: i64, fits: impl Fn(&str, bool) -> bool + Copy) -> impl Iterator<Item = &Text> {
         let blocks = self.blocks.iter().rev().filter(move |block| fits(&block.keys, block.has_inexact));
         let texts = blocks.flat_map(|block| block.texts.iter().rev().zip(block.keys.split_terminator('\n').rev()));
@@ -165,19 +166,19 @@ impl Texts {
 }
 
 impl Block {
-    /// A key has no line break.
+    /// Appends a request. `key` must not contain a line break.
     fn push(&mut self, text: Text, key: &str) {
         self.keys.extend([key, "\n"]);
         self.has_inexact |= text.is_inexact;
         self.texts.push(text);
         if self.texts.len() == BLOCK {
-            // A copy, because the allocator doesn't take back half of an allocation.
+            // Copy the string to free its spare capacity, because the allocator doesn't release part of an allocation.
             self.keys = self.keys.as_str().to_owned();
         }
     }
 }
 
-/// The statement that reads the next requests behind a number.
+/// Builds the query for the next batch of requests with a number above `after`.
 pub fn select(organization: OrganizationId, after: i64) -> Select<requests::Entity> {
     requests::Entity::find()
         .select_only()

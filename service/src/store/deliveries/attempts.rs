@@ -1,4 +1,4 @@
-//! What came of each attempt.
+//! Loads the results of delivery attempts.
 
 use super::{C, delivery_attempts, rows};
 use crate::Error;
@@ -12,13 +12,13 @@ use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// The attempts at a delivery, the oldest first.
+/// Returns a delivery's attempts, oldest first.
 pub async fn attempts(tx: &Tx, id: DeliveryId) -> Result<Vec<AttemptView>, Error> {
     let query = delivery_attempts::Entity::find().filter(A::DeliveryId.eq(id.0)).order_by_asc(A::Number);
     Ok(query.all(&**tx).await?.into_iter().map(attempt).collect())
 }
 
-/// The last attempt at each of some deliveries.
+/// Returns the last attempt of each delivery.
 pub async fn last_attempts(
     tx: &Tx,
     ids: impl IntoIterator<Item = DeliveryId>,
@@ -35,8 +35,8 @@ pub async fn last_attempts(
     Ok(found.into_iter().map(|row| (DeliveryId(row.delivery_id), attempt(row))).collect())
 }
 
-/// For each of some webhooks the newest delivery that was tried, with its last attempt. However long the history,
-/// an index leads to it.
+/// Returns each webhook's newest attempted delivery, with its last attempt. An index keeps this fast for any length of
+/// history.
 pub async fn last_tried(
     tx: &Tx,
     webhooks: impl IntoIterator<Item = WebhookId>,

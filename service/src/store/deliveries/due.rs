@@ -68,7 +68,7 @@ fn is_waiting(id: DeliveryId) -> Expr {
     C::Id.eq(id.0).and(C::State.eq(DeliveryState::Waiting.key()))
 }
 
-/// Stores the body, so that every attempt sends the same.
+/// Stores the body, so that every attempt sends the same bytes.
 pub async fn set_body(tx: &Tx, id: DeliveryId, body: &str) -> Result<(), Error> {
     rows::Entity::update_many().col_expr(C::Body, Expr::value(body)).filter(C::Id.eq(id.0)).exec(&**tx).await?;
     Ok(())

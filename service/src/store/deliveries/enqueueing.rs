@@ -1,4 +1,4 @@
-//! Putting deliveries on their way.
+//! Queues new webhook deliveries.
 
 use super::{Delivery, of_row, rows};
 use crate::Error;
@@ -27,7 +27,7 @@ fn waiting(organization: OrganizationId, webhook: WebhookId, event: Option<Event
     }
 }
 
-/// Puts events on their way to each enabled webhook that wants them.
+/// Queues a delivery of each event to every enabled webhook that subscribes to it.
 pub(in crate::store) async fn enqueue(
     tx: &Tx,
     organization: OrganizationId,
@@ -47,7 +47,7 @@ pub(in crate::store) async fn enqueue(
     Ok(())
 }
 
-/// Puts a test with this body on its way.
+/// Queues a test delivery. `body` builds the request body from the delivery's id.
 pub async fn enqueue_test(
     tx: &Tx,
     organization: OrganizationId,

@@ -1,4 +1,4 @@
-//! Removing personal data from the stored bodies of deliveries, and from the receivers' answers, which can repeat them.
+//! Erases personal data from stored delivery bodies, and from the receivers' responses, which can echo them.
 
 use super::{C, delivery_attempts, rows};
 use crate::Error;
@@ -12,7 +12,8 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, EntityTrait, QueryFilter, QuerySelect, QueryTrait};
 use serde_json::Value;
 
-/// Call it once the person is erased from the log. A delivery that is sent afterwards is composed again from there.
+/// Clears the bodies and responses that can mention a person. Call it after erasing the person from the audit log,
+/// because a delivery that is sent later rebuilds its body from the log.
 pub(in crate::store) async fn erase(tx: &Tx, organization: OrganizationId, person: &Person) -> Result<(), Error> {
     let events = |column: E| Events::find().select_only().column(column).filter(E::OrganizationId.eq(organization.0));
     let erased = |column: E| events(column).filter(E::Erased.is_not_null()).into_query();
@@ -28,7 +29,7 @@ pub(in crate::store) async fn erase(tx: &Tx, organization: OrganizationId, perso
     clear_answers(tx, of_organization(), names(Expr::col(A::Response), person)).await
 }
 
-/// Removes the bodies of these deliveries, and the answers to them.
+/// Clears the bodies of the matching deliveries, and the responses to them.
 pub(in crate::store) async fn clear(tx: &Tx, deliveries: Condition) -> Result<(), Error> {
     clear_answers(tx, deliveries.clone(), Condition::all()).await?;
     rows::Entity::update_many().col_expr(C::Body, Expr::value(None::<String>)).filter(deliveries).exec(&**tx).await?;
@@ -42,7 +43,7 @@ async fn clear_answers(tx: &Tx, deliveries: Condition, answers: Condition) -> Re
     Ok(())
 }
 
-/// Whether a column has one of the person's names or addresses, plain or escaped as in JSON.
+/// Matches rows whose `column` contains one of the person's names or addresses, plain or JSON-escaped.
 fn names(column: Expr, person: &Person) -> Condition {
     let all = person.names.iter().chain(&person.emails).chain(&person.accounts).filter(|name| !name.is_empty());
     all.fold(Condition::any(), |any, name| {

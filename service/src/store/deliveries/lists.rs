@@ -1,4 +1,4 @@
-//! Deliveries for people.
+//! Loads deliveries for the web pages and the API.
 
 use super::{C, Delivery, of_row, rows};
 use crate::Error;
@@ -7,7 +7,7 @@ use governance::ids::{DeliveryId, OrganizationId, WebhookId};
 use messages::webhooks::DeliveryState;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
-/// Deliveries, the newest first, from before one of them.
+/// Returns a webhook's deliveries, newest first. `before` is the pagination cursor.
 pub async fn list(
     tx: &Tx,
     organization: OrganizationId,
@@ -28,10 +28,6 @@ pub async fn list(
     found.into_iter().map(of_row).collect()
 }
 
-/// One delivery.
-///
-/// # Errors
-/// [`Error::NotFound`] also for another organization's.
 pub async fn show(tx: &Tx, organization: OrganizationId, id: DeliveryId) -> Result<Delivery, Error> {
     let query = rows::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
     of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.delivery)))?)

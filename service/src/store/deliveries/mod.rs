@@ -23,23 +23,23 @@ use governance::ids::{DeliveryId, EventId, OrganizationId, WebhookId};
 use messages::webhooks::DeliveryState;
 use rows::Column as C;
 
-/// A delivery as it is kept.
+/// A stored delivery of one event to one webhook.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Delivery {
     pub id: DeliveryId,
     pub organization: OrganizationId,
     pub webhook: WebhookId,
-    /// `None` for a test.
+    /// `None` for a test delivery.
     pub event: Option<EventId>,
-    /// What is sent, the same in every attempt; `None` before the first.
+    /// The request body, identical for all attempts. `None` before the first attempt.
     pub body: Option<String>,
     pub state: DeliveryState,
-    /// How many attempts were begun.
+    /// The number of attempts started.
     pub attempts: u32,
-    /// How many of these do not count any more, since somebody asked for it to be tried again.
+    /// The number of attempts before the last manual retry. They no longer count towards the retry limit.
     pub forgiven: u32,
     pub created_at: Timestamp,
-    /// When it is due, where it waits.
+    /// The time of the next attempt, if the delivery is waiting.
     pub next_at: Option<Timestamp>,
     pub delivered_at: Option<Timestamp>,
 }

@@ -1,4 +1,4 @@
-//! Where deliveries stand after an attempt, or after what somebody did.
+//! Updates the state of deliveries: settles attempts, cancels, retries and purges.
 
 use super::{C, delivery_attempts, rows};
 use crate::store::{Attempted, Tx, lease};
@@ -31,7 +31,7 @@ pub async fn settle(
         .await?
         .rows_affected
         == 1;
-    // An answer that came too late is still worth knowing, as long as there is a delivery to know it of.
+    // Store even a late response, as long as the delivery still exists.
     let has_body = rows::Entity::find_by_id(id.0).select_only().expr(C::Body.is_not_null());
     if let Some(has_body) = has_body.into_tuple::<bool>().one(&**tx).await? {
         let row = delivery_attempts::Model {
@@ -41,7 +41,7 @@ pub async fn settle(
             status: attempt.status.map(i32::from),
             error: attempt.error.clone(),
             took_ms: signed(attempt.took_ms)?,
-            // The body was erased while it was sent, and the answer can repeat it.
+            // Drop the response if the body was erased during the attempt, because the response can echo it.
             response: if has_body { attempt.response.clone() } else { String::new() },
         };
         row.into_active_model().insert(&**tx).await?;
@@ -53,7 +53,7 @@ fn signed(number: u32) -> Result<i32, Error> {
     i32::try_from(number).or_internal()
 }
 
-/// Cancels what waits for a webhook.
+/// Cancels all waiting deliveries of a webhook.
 pub async fn cancel(tx: &Tx, webhook: WebhookId) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(DeliveryState::Cancelled.key()))
@@ -65,8 +65,8 @@ pub async fn cancel(tx: &Tx, webhook: WebhookId) -> Result<(), Error> {
     Ok(())
 }
 
-/// Lets deliveries of a webhook that were given up or cancelled wait again: one, or all that were given up.
-/// Gives how many.
+/// Requeues the delivery `only` unless it's still waiting, or all of the webhook's dead deliveries if that is `None`.
+/// Returns the number requeued.
 pub async fn retry(tx: &Tx, webhook: WebhookId, one: Option<DeliveryId>, now: Timestamp) -> Result<u64, Error> {
     let ended = match one {
         Some(id) => C::Id.eq(id.0).and(C::State.ne(DeliveryState::Waiting.key())),
@@ -83,7 +83,7 @@ pub async fn retry(tx: &Tx, webhook: WebhookId, one: Option<DeliveryId>, now: Ti
     Ok(result.rows_affected)
 }
 
-/// How many of the newest deliveries of a webhook that ended were given up, before one that arrived; `limit` at most.
+/// Counts a webhook's dead deliveries since its last successful one, up to `limit`.
 pub async fn dead_in_a_row(tx: &Tx, webhook: WebhookId, limit: u64) -> Result<u64, Error> {
     let ended: Vec<String> = rows::Entity::find()
         .select_only()
@@ -99,7 +99,7 @@ pub async fn dead_in_a_row(tx: &Tx, webhook: WebhookId, limit: u64) -> Result<u6
     u64::try_from(dead).or_internal()
 }
 
-/// Deletes up to `limit` deliveries from before an instant that no longer wait, and returns how many.
+/// Deletes up to `limit` finished deliveries that were created before `before`, and returns how many.
 pub async fn purge(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
     let done = [DeliveryState::Delivered, DeliveryState::Cancelled, DeliveryState::Dead].map(DeliveryState::key);
     lease::purge(tx, rows::Entity::find().filter(C::State.is_in(done)).filter(C::CreatedAt.lt(before)), limit).await

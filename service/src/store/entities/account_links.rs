@@ -1,4 +1,4 @@
-//! A one-time link that belongs to a login.
+//! A one-time link for a login, such as a password reset.
 
 use sea_orm::entity::prelude::*;
 
@@ -10,7 +10,9 @@ pub struct Model {
     pub login_id: Uuid,
     pub purpose: String,
     pub secret_hash: String,
+    /// The address that the link was mailed to, if any.
     pub email: Option<String>,
+    /// The member who created the link for someone else.
     pub made_by: Option<Uuid>,
     pub created_at: DateTimeUtc,
     pub expires_at: DateTimeUtc,

@@ -1,4 +1,4 @@
-//! What is on its way to a person by email, whatever their organizations.
+//! A queued email about a person's account, independent of their organizations.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,9 +9,11 @@ pub struct Model {
     pub id: Uuid,
     pub login_id: Option<Uuid>,
     pub address: String,
+    /// The kind of mail and its data, as JSON.
     pub about: String,
     pub attempts: i32,
     pub created_at: DateTimeUtc,
+    /// The time of the next attempt, or the end of the current lease.
     pub next_at: DateTimeUtc,
 }
 

@@ -1,4 +1,4 @@
-//! An action that an organization defined itself.
+//! A custom action that an organization defined.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,7 +9,7 @@ pub struct Model {
     pub organization_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub key: String,
-    /// In JSON.
+    /// The action's definition, as JSON.
     pub definition: String,
     pub payload_schema: Option<String>,
     pub archived_at: Option<DateTimeUtc>,

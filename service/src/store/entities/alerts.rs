@@ -1,4 +1,4 @@
-//! An event that a member must see.
+//! An alert: an event that a member must see.
 
 use sea_orm::entity::prelude::*;
 
@@ -10,6 +10,7 @@ pub struct Model {
     pub member_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub event_id: Uuid,
+    /// The event's sequence in the audit log.
     pub sequence: i64,
     pub read_at: Option<DateTimeUtc>,
 }

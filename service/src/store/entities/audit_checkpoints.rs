@@ -1,4 +1,4 @@
-//! A signed place of an organization's log.
+//! A signature over an organization's audit log up to one event.
 
 use sea_orm::entity::prelude::*;
 
@@ -11,6 +11,7 @@ pub struct Model {
     pub sequence: i64,
     pub hash: String,
     pub at: DateTimeUtc,
+    /// The id of the signing key.
     #[sea_orm(primary_key, auto_increment = false)]
     pub key: String,
     pub signature: String,

@@ -1,4 +1,4 @@
-//! How far an organization's log is verified.
+//! The verification progress of an organization's audit log.
 
 use sea_orm::entity::prelude::*;
 
@@ -7,18 +7,20 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
-    /// The event up to which each was verified while it was new, by the rounds in the background and those that
-    /// somebody asked for, and the hash there.
+    /// The last event covered by incremental verification, in the background or on demand. `hash` is the chain's hash
+    /// at that event.
     pub sequence: i64,
     pub hash: String,
-    /// How far the sweep over the whole log is, and the hash there.
+    /// The last event that the current sweep of the whole log has verified. `swept_hash` is the chain's hash at that
+    /// event.
     pub swept: i64,
     pub swept_hash: String,
-    /// When a sweep last came to the end.
+    /// The time when a sweep last reached the end of the log.
     pub swept_at: Option<DateTimeUtc>,
     pub checked_at: Option<DateTimeUtc>,
-    /// The first thing that is wrong.
+    /// The first fault in the log, as JSON.
     pub fault: Option<String>,
+    /// The time when the fault was found.
     pub found_at: Option<DateTimeUtc>,
 }
 

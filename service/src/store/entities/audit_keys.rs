@@ -1,4 +1,4 @@
-//! A key that signs, or signed, checkpoints.
+//! A current or former key for signing audit checkpoints.
 
 use sea_orm::entity::prelude::*;
 
@@ -8,14 +8,14 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub id: String,
     pub public_key: String,
-    /// 64 hexadecimal digits; absent where it is kept in a file.
+    /// The secret key as 64 hex digits. `None` if the secret is in a file.
     pub secret: Option<String>,
-    /// Where the secret is kept: `database`, of which there is one, or `file`.
+    /// The secret's location: `database` (at most one row) or `file`.
     pub place: String,
     pub created_at: DateTimeUtc,
 }
 
-/// Without the secret.
+/// Omits the secret.
 impl std::fmt::Debug for Model {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Model").field("id", &self.id).field("place", &self.place).finish_non_exhaustive()

@@ -1,4 +1,4 @@
-//! A template attached to one resource; no resource is the organization.
+//! A binding of a policy to one resource, or to the whole organization.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,9 +9,13 @@ pub struct Model {
     pub id: Uuid,
     pub organization_id: Uuid,
     pub policy_id: Uuid,
+    /// The kind of resource: organization, project, environment or cluster.
     pub level: String,
+    /// `None` for the whole organization.
     pub resource_id: Option<Uuid>,
+    /// The resource's id as text, or else the organization's. Never null, so that a unique index can cover it.
     pub resource_key: String,
+    /// Whether the policy is enforced or only observed.
     pub mode: String,
     pub created_at: DateTimeUtc,
 }

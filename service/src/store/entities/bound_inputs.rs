@@ -7,7 +7,7 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub request_id: Uuid,
-    /// In JSON.
+    /// The files and the command line, as JSON.
     pub inputs: String,
 }
 

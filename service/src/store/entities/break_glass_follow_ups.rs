@@ -1,4 +1,4 @@
-//! Something that the review of a break-glass session asks for.
+//! A follow-up task from the review of a break-glass session.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,11 +9,13 @@ pub struct Model {
     pub id: Uuid,
     pub organization_id: Uuid,
     pub session_id: Uuid,
+    /// The index in the review's list of follow-ups.
     pub position: i32,
+    /// The description of the task.
     pub what: String,
     pub owner_id: Uuid,
     pub due: Date,
-    /// When it was told to be overdue.
+    /// The time when the follow-up was reported as overdue.
     pub overdue_at: Option<DateTimeUtc>,
     pub done_at: Option<DateTimeUtc>,
     pub done_by: Option<Uuid>,

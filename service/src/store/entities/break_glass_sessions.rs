@@ -1,4 +1,4 @@
-//! A break-glass session, with what its review found.
+//! A break-glass session and its review.
 
 use sea_orm::entity::prelude::*;
 
@@ -12,19 +12,28 @@ pub struct Model {
     pub request_id: Uuid,
     pub actions: String,
     pub scope: String,
+    /// The API tokens that can use the session, as JSON.
     pub tokens: String,
     pub reason: String,
     pub started_at: DateTimeUtc,
+    /// The scheduled end.
     pub ends_at: DateTimeUtc,
+    /// The actual end, once it's recorded.
     pub ended_at: Option<DateTimeUtc>,
     pub review_due_at: Option<DateTimeUtc>,
+    /// The member who ended the session early.
     pub revoked_by: Option<Uuid>,
+    /// The reason for ending the session early, or empty.
     pub revoked_because: String,
+    /// The time when the reviewers were reminded.
     pub reminded_at: Option<DateTimeUtc>,
+    /// The time when the review was reported as overdue.
     pub overdue_at: Option<DateTimeUtc>,
     pub reviewed_at: Option<DateTimeUtc>,
     pub reviewed_by: Option<Uuid>,
+    /// The reviewer's description of what happened.
     pub account: String,
+    /// Whether the reviewer found the session justified.
     pub justified: Option<bool>,
 }
 

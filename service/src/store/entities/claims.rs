@@ -1,4 +1,4 @@
-//! The one-time taking of a request.
+//! The one-time claim of an approved request, in order to run it.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! A cluster. Deleted ones stay for the history.
+//! A cluster. Rows are soft-deleted, because the history refers to them.
 
 use sea_orm::entity::prelude::*;
 
@@ -10,6 +10,7 @@ pub struct Model {
     pub organization_id: Uuid,
     pub slug: String,
     pub name: String,
+    /// The environment name that policy conditions see if a target names only the cluster.
     pub environment: Option<String>,
     /// A JSON list.
     pub aliases: Option<String>,

@@ -1,4 +1,4 @@
-//! The id that a name at a code host had in the first ID token.
+//! The id that a GitHub or GitLab name had in its first ID token.
 
 use sea_orm::entity::prelude::*;
 
@@ -10,8 +10,10 @@ pub struct Model {
     pub organization_id: Uuid,
     pub host: String,
     pub issuer: String,
+    /// `owner` for a repository's owner, or `actor` for the user who started a job.
     pub kind: String,
     pub name: String,
+    /// The id that the code host assigned to the name.
     pub host_id: String,
     pub first_seen_at: DateTimeUtc,
 }

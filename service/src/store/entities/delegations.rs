@@ -1,4 +1,4 @@
-//! One member's approvals in the hands of another for some days.
+//! A delegation: one member approves on behalf of another for a range of days.
 
 use sea_orm::entity::prelude::*;
 
@@ -8,16 +8,16 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub id: Uuid,
     pub organization_id: Uuid,
-    /// Who is away.
+    /// The member who is away.
     pub member_id: Uuid,
-    /// Who approves for them.
+    /// The member who approves on their behalf.
     pub delegate_id: Uuid,
-    /// In the organization's zone.
+    /// Both days are in the organization's time zone.
     pub first_day: Date,
     pub last_day: Date,
     pub note: String,
     pub created_at: DateTimeUtc,
-    /// When it was found to begin.
+    /// The time when the start was recorded. The delegation is only in force after that.
     pub started_at: Option<DateTimeUtc>,
     pub ended_at: Option<DateTimeUtc>,
 }

@@ -1,4 +1,4 @@
-//! One event on its way to one webhook: the outbox.
+//! The delivery of one event to one webhook. This table is the webhook outbox.
 
 use sea_orm::entity::prelude::*;
 
@@ -13,8 +13,10 @@ pub struct Model {
     pub body: Option<String>,
     pub state: String,
     pub attempts: i32,
+    /// The number of attempts before the last manual retry. They no longer count towards the retry limit.
     pub forgiven: i32,
     pub created_at: DateTimeUtc,
+    /// The time of the next attempt, or the end of the current lease.
     pub next_at: Option<DateTimeUtc>,
     pub delivered_at: Option<DateTimeUtc>,
 }

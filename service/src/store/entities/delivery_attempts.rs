@@ -1,4 +1,4 @@
-//! What came of one attempt at a delivery.
+//! The result of one attempt to deliver a webhook.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! An environment of a project. Deleted ones stay for the history.
+//! An environment of a project. Rows are soft-deleted, because the history refers to them.
 
 use sea_orm::entity::prelude::*;
 

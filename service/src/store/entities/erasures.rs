@@ -1,4 +1,4 @@
-//! Someone whose personal data is erased.
+//! The erasure of one member's personal data.
 
 use sea_orm::entity::prelude::*;
 
@@ -7,13 +7,14 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
+    /// Numbers the organization's erased people. Used in the person's alias.
     #[sea_orm(primary_key, auto_increment = false)]
     pub number: i64,
     pub member_id: Uuid,
     pub at: DateTimeUtc,
-    /// What is looked for, in JSON; nothing once all of it is erased.
+    /// The names and addresses to search for, as JSON. `None` once the erasure is finished.
     pub person: Option<String>,
-    /// Up to which event the log was looked through. It's -1 once the database file is scrubbed, too.
+    /// The sequence of the last event searched. Set to -1 once the database file has been scrubbed too.
     pub searched: i64,
 }
 

@@ -13,19 +13,22 @@ pub struct Model {
     pub actor_id: Option<Uuid>,
     pub token_id: Option<Uuid>,
     pub kind: String,
+    /// A readable name of the thing that the event is about, such as "project api".
     pub subject: String,
     pub request_id: Option<Uuid>,
     pub session_id: Option<Uuid>,
     pub project_id: Option<Uuid>,
     pub environment_id: Option<Uuid>,
     pub cluster_id: Option<Uuid>,
+    /// The event's kind and details, as JSON.
     pub happening: String,
+    /// Whether the event is highlighted in the log, as break-glass events are.
     pub prominent: bool,
     /// The chain's hash after this event.
     pub hash: String,
-    /// Through which the chain covers the words; none in events from before there were salts, and once they are erased.
+    /// The salt for hashing the event's text. `None` for erased events, and for events that predate salts.
     pub salt: Option<String>,
-    /// What is left of erased words, in JSON.
+    /// The proof that replaces erased text in the hash chain, as JSON.
     pub erased: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! The webhooks that carry requests out.
+//! An executor: a webhook that runs the approved requests of a project or cluster.
 
 use sea_orm::entity::prelude::*;
 
@@ -14,7 +14,9 @@ pub struct Model {
     pub actions: String,
     pub secret: String,
     pub previous_secret: Option<String>,
+    /// The end of the grace period for `previous_secret` after a rotation.
     pub previous_until: Option<DateTimeUtc>,
+    /// The time limit for reporting a result.
     pub limit_minutes: i32,
     pub enabled: bool,
     pub created_at: DateTimeUtc,

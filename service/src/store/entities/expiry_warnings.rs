@@ -1,4 +1,4 @@
-//! That it was told of a request that it expires soon.
+//! Records that the warning about a request's upcoming expiry was sent.
 
 use sea_orm::entity::prelude::*;
 

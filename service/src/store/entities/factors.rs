@@ -1,4 +1,4 @@
-//! A passkey or an authenticator app of a login.
+//! A second factor of a login: a passkey or an authenticator app.
 
 use sea_orm::entity::prelude::*;
 
@@ -10,9 +10,13 @@ pub struct Model {
     pub login_id: Uuid,
     pub kind: String,
     pub name: String,
+    /// The WebAuthn credential id of a passkey.
     pub credential: Option<String>,
+    /// A passkey's public key, or an authenticator app's secret.
     pub key: String,
+    /// A passkey's signature counter, or the time step of an app's last code.
     pub counter: i64,
+    /// Whether the passkey has ever performed user verification. `None` for apps, or if unknown.
     pub verifies_user: Option<bool>,
     pub created_at: DateTimeUtc,
     pub used_at: Option<DateTimeUtc>,

@@ -1,4 +1,4 @@
-//! What a repeated POST leads back to.
+//! An idempotency key, which maps a repeated POST to the resource that the first one created.
 
 use sea_orm::entity::prelude::*;
 
@@ -7,10 +7,12 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
+    /// The id of the API token, or of the member if no token was used.
     #[sea_orm(primary_key, auto_increment = false)]
     pub caller: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub idempotency_key: String,
+    /// A hash of the body, to detect reuse of the key for different content.
     pub fingerprint: String,
     pub resource_id: Uuid,
     pub created_at: DateTimeUtc,

@@ -1,4 +1,4 @@
-//! What insights counted of a day, in the zone that the organization had then.
+//! One day's aggregated insights, in the time zone that the organization had when they were counted.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,7 +9,7 @@ pub struct Model {
     pub organization_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub day: Date,
-    /// As JSON.
+    /// The day's counts, as JSON.
     pub counts: String,
 }
 

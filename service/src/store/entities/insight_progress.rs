@@ -1,4 +1,4 @@
-//! Up to which event an organization's insights are counted.
+//! The position in an organization's audit log up to which insights are aggregated.
 
 use sea_orm::entity::prelude::*;
 
@@ -7,9 +7,10 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
+    /// The last event that was counted.
     pub sequence: i64,
-    /// Up to this event, requests are also listed as expired and for pairs of people. It lags behind what an earlier release
-    /// counted, before an upgrade or beside a newer process.
+    /// The last event for which `insight_requests` also has the rows for expired requests and requester-approver pairs.
+    /// Lags behind `sequence` if an older release counted events, before or during an upgrade.
     pub listed: i64,
 }
 

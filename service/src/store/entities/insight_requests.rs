@@ -1,4 +1,4 @@
-//! A decided or expired request behind a figure.
+//! Links an insights metric to a decided or expired request that it counts.
 
 use sea_orm::entity::prelude::*;
 
@@ -7,15 +7,17 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
-    /// The organization, policy, project or team whose figure it is, or the member who approved within seconds.
-    /// Expired requests and pairs of people have derived ids (`store::insights::expired_part`, `pair_part`).
+    /// The organization, policy, project or team that the metric belongs to, or the member who approved within seconds.
+    /// Expired requests and requester-approver pairs use derived ids (`store::insights::expired_part`, `pair_part`).
     #[sea_orm(primary_key, auto_increment = false)]
     pub part_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub day: Date,
     #[sea_orm(primary_key, auto_increment = false)]
     pub request_id: Uuid,
+    /// The time until the first review, or until that member's approval if `part_id` is a member.
     pub review_seconds: Option<i64>,
+    /// The time until the request was decided or expired.
     pub decision_seconds: i64,
 }
 

@@ -1,4 +1,4 @@
-//! A one-time address that lets somebody join.
+//! An invitation: a one-time link to join an organization.
 
 use sea_orm::entity::prelude::*;
 
@@ -17,6 +17,7 @@ pub struct Model {
     pub expires_at: DateTimeUtc,
     pub accepted_at: Option<DateTimeUtc>,
     pub revoked_at: Option<DateTimeUtc>,
+    /// The hash of a second secret, which only the mailed link contains.
     pub mailed_hash: Option<String>,
 }
 

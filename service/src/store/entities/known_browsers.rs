@@ -1,4 +1,4 @@
-//! A browser in which someone logged in.
+//! A browser from which someone has logged in.
 
 use sea_orm::entity::prelude::*;
 
@@ -7,8 +7,10 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub login_id: Uuid,
+    /// A hash that identifies the browser.
     #[sea_orm(primary_key, auto_increment = false)]
     pub mark: String,
+    /// The time of the last login from the browser.
     pub last_at: DateTimeUtc,
 }
 

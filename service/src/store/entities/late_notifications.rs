@@ -1,4 +1,4 @@
-//! That the members for whom a request waits are notified soon, because they are many.
+//! A deferred job to notify a request's approvers, used if there are too many to notify immediately.
 
 use sea_orm::entity::prelude::*;
 
@@ -10,11 +10,11 @@ pub struct Model {
     pub organization_id: Uuid,
     pub event_id: Option<Uuid>,
     pub at: DateTimeUtc,
-    /// As JSON: the members for whom it is no news.
+    /// The members who already know about the request and are skipped, as JSON.
     pub knowing: String,
     /// Whether members who were notified before are notified again.
     pub again: bool,
-    /// Whether the request was pending and is no more.
+    /// Whether the request is no longer pending.
     pub ended: bool,
 }
 

@@ -1,4 +1,4 @@
-//! A login identity.
+//! A login: a person's email address and password, shared by all their organizations.
 
 use sea_orm::entity::prelude::*;
 
@@ -12,6 +12,7 @@ pub struct Model {
     pub password_hash: String,
     pub created_at: DateTimeUtc,
     pub verified_at: Option<DateTimeUtc>,
+    /// Whether to send an email after a login from an unknown browser.
     pub mails_new_logins: bool,
 }
 

@@ -1,4 +1,4 @@
-//! What is on its way to a member by email, or was.
+//! A queued or sent notification email to a member.
 
 use sea_orm::entity::prelude::*;
 
@@ -11,10 +11,12 @@ pub struct Model {
     pub member_id: Uuid,
     pub request_id: Option<Uuid>,
     pub event_id: Option<Uuid>,
+    /// The reason for the email: a kind of notification, a request that others have handled, an alert or a test.
     pub occasion: String,
     pub state: String,
     pub attempts: i32,
     pub created_at: DateTimeUtc,
+    /// The time of the next attempt, or the end of the current lease.
     pub next_at: Option<DateTimeUtc>,
     pub sent_at: Option<DateTimeUtc>,
     pub last_error: Option<String>,

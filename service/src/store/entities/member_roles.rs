@@ -1,4 +1,4 @@
-//! Who holds which role.
+//! Assigns an org role to a member.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! A person in an organization, or a service account: that has no login.
+//! A person in an organization, or a service account. Service accounts have no login.
 
 use sea_orm::entity::prelude::*;
 
@@ -15,7 +15,7 @@ pub struct Model {
     pub joined_at: DateTimeUtc,
     pub github_name: Option<String>,
     pub gitlab_name: Option<String>,
-    /// The member who is the same person, and counts in this one's place.
+    /// Another member who is the same person, and who counts instead of this one.
     pub duplicate_of: Option<Uuid>,
 }
 

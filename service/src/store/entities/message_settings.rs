@@ -7,6 +7,7 @@ use sea_orm::entity::prelude::*;
 pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub organization_id: Uuid,
+    /// Whether messages include a summary of the payload's changes.
     pub show_changes: bool,
 }
 

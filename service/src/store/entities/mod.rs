@@ -1,4 +1,4 @@
-//! The tables as sea-orm sees them: one file a table, no logic.
+//! The sea-orm entities: one file per table, without logic.
 
 pub mod account_links;
 pub mod account_mails;

@@ -1,4 +1,4 @@
-//! A kind of notifications that a member does not want.
+//! A kind of notification that a member has turned off.
 
 use sea_orm::entity::prelude::*;
 

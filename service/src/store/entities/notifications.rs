@@ -1,4 +1,4 @@
-//! What one member is told of one request.
+//! A notification to one member about one request.
 
 use sea_orm::entity::prelude::*;
 
@@ -14,7 +14,9 @@ pub struct Model {
     pub at: DateTimeUtc,
     pub event_id: Option<Uuid>,
     pub read_at: Option<DateTimeUtc>,
+    /// The time when the notification stopped requiring action.
     pub handled_at: Option<DateTimeUtc>,
+    /// The id of the event that resolved the notification.
     pub handled_by: Option<Uuid>,
 }
 

@@ -1,4 +1,4 @@
-//! The tenant.
+//! An organization (the tenant), with its settings and counters.
 
 use sea_orm::entity::prelude::*;
 
@@ -12,25 +12,35 @@ pub struct Model {
     pub timezone: String,
     pub request_ttl_seconds: i64,
     pub approval_ttl_seconds: i64,
+    /// Whether older requests are marked or cancelled when a newer one supersedes them.
     pub superseding: String,
+    /// The number of the newest request.
     pub request_sequence: i64,
+    /// The sequence of the newest event.
     pub event_sequence: i64,
-    /// The latest time that any event bears.
+    /// The latest timestamp of any event.
     pub event_at: Option<DateTimeUtc>,
+    /// The minimum length of a break-glass session.
     pub session_shortest_seconds: i64,
+    /// The maximum length of a break-glass session.
     pub session_longest_seconds: i64,
+    /// The minimum time between a member's break-glass sessions.
     pub session_pause_seconds: i64,
+    /// Owners are alerted if a member starts more break-glass sessions than this in a calendar month.
     pub sessions_a_month: i32,
+    /// The time allowed for reviewing a break-glass session after it ends.
     pub review_due_seconds: i64,
+    /// Whether an overdue review blocks the member's next break-glass session.
     pub review_blocks: bool,
+    /// Whether starting a break-glass session requires confirmation with a second factor.
     pub session_step_up: bool,
     pub second_factor_required: bool,
     pub created_at: DateTimeUtc,
-    /// How many people's personal data was erased.
+    /// The number of people whose personal data was erased.
     pub erased_people: i64,
-    /// After how many months payloads are removed; 0 for never.
+    /// The retention period for payloads. 0 keeps them forever.
     pub payload_months: i32,
-    /// Drawn anew by the database whenever anything changes that [`crate::store::facts`] keeps.
+    /// A random value that triggers replace whenever data cached by [`crate::store::facts`] changes.
     pub facts_version: Uuid,
 }
 

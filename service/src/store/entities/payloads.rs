@@ -1,4 +1,4 @@
-//! What will change; apart, since lists never read it.
+//! A request's payload. Stored in its own table, because lists never read it.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! A secret that a job got for its ID token; only hashes of both.
+//! A secret that a CI job received in exchange for its ID token. Only the hashes of both are stored.
 
 use sea_orm::entity::prelude::*;
 
@@ -11,6 +11,7 @@ pub struct Model {
     pub token_id: Uuid,
     pub secret_hash: String,
     pub id_token_hash: String,
+    /// The names that identify the person who started the job, as a JSON list.
     pub started_by: String,
     pub expires_at: DateTimeUtc,
 }

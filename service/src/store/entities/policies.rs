@@ -1,4 +1,4 @@
-//! A template through all its versions.
+//! A policy. The content of each version is in `policy_versions`.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,6 +9,7 @@ pub struct Model {
     pub id: Uuid,
     pub organization_id: Uuid,
     pub name: String,
+    /// The current version.
     pub version: i32,
     pub created_at: DateTimeUtc,
     pub archived_at: Option<DateTimeUtc>,

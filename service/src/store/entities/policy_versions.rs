@@ -1,4 +1,4 @@
-//! One immutable version of a template.
+//! One immutable version of a policy.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,6 +9,7 @@ pub struct Model {
     pub policy_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub version: i32,
+    /// The policy's content, as JSON.
     pub template: String,
     pub saved_by: Uuid,
     pub saved_at: DateTimeUtc,

@@ -1,4 +1,4 @@
-//! A project. Deleted ones stay for the history.
+//! A project. Rows are soft-deleted, because the history refers to them.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! The account of a provider that belongs to a login.
+//! Links an account at a single sign-on provider to a login.
 
 use sea_orm::entity::prelude::*;
 

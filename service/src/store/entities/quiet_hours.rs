@@ -1,4 +1,4 @@
-//! When a member wants no email.
+//! The hours of the day during which a member doesn't want emails.
 
 use sea_orm::entity::prelude::*;
 

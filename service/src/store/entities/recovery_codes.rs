@@ -1,4 +1,4 @@
-//! A recovery code of a login, by its hash; gone when used.
+//! The hash of a login's recovery code. The row is deleted when the code is used.
 
 use sea_orm::entity::prelude::*;
 

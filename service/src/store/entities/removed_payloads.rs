@@ -1,4 +1,4 @@
-//! A payload that is no longer kept.
+//! Records that a request's payload was removed after the retention period.
 
 use sea_orm::entity::prelude::*;
 
@@ -8,6 +8,7 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub request_id: Uuid,
     pub at: DateTimeUtc,
+    /// The retention period at the time of removal.
     pub after_months: i32,
 }
 

@@ -1,4 +1,4 @@
-//! The projects, environments and clusters that requests are aimed at or touch, to look requests up by.
+//! A lookup table from projects, environments and clusters to the requests that target or affect them.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,7 +9,7 @@ pub struct Model {
     pub request_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub resource_id: Uuid,
-    /// The request's.
+    /// The request's number.
     pub number: i64,
 }
 

@@ -1,4 +1,4 @@
-//! Which policies matched a request, to look requests up by.
+//! A lookup table from policies to the requests that they matched.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,7 +9,7 @@ pub struct Model {
     pub request_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub policy_id: Uuid,
-    /// The request's.
+    /// The request's number.
     pub number: i64,
 }
 

@@ -1,4 +1,4 @@
-//! That a stage of a policy's reminders was told of a request: once for each version of the policy.
+//! Records that a policy's reminder or escalation was sent for a request. Each stage is sent once per policy version.
 
 use sea_orm::entity::prelude::*;
 

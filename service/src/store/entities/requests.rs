@@ -10,39 +10,50 @@ pub struct Model {
     pub organization_id: Uuid,
     pub number: i64,
     pub action: String,
-    /// What the action meant when the request was opened, in JSON; none for a built-in one.
+    /// The action's definition when the request was opened, as JSON. `None` for built-in actions.
     pub action_definition: Option<String>,
-    /// The inbox's type of the action.
+    /// The action's category, used by the inbox's type filter.
     pub kind: String,
-    /// 1 for the riskiest.
+    /// The rank of the action's risk, where 1 is the highest risk.
     pub risk_rank: i32,
     pub project_id: Option<Uuid>,
     pub environment_id: Option<Uuid>,
     pub cluster_id: Option<Uuid>,
+    /// The cluster that the target names, or else the one that hosted its environment when the request was opened.
     pub place_cluster_id: Option<Uuid>,
+    /// The targets that the request affects, if it affects more than its own target, as JSON.
     pub touches: String,
     pub target_name: String,
     pub requester_id: Uuid,
     pub token_id: Option<Uuid>,
     pub reason: String,
+    /// The payload's digest.
     pub digest: String,
+    /// The decision when the request was opened: allowed, pending, blocked or bypassed.
     pub gate: String,
+    /// The break-glass session through which the request bypassed approval.
     pub session_id: Option<Uuid>,
+    /// The policies that applied when the request was opened, in their frozen versions, as JSON.
     pub matched: String,
     pub state: String,
+    /// The full state with its data, as JSON.
     pub state_detail: String,
     pub deadline: Option<DateTimeUtc>,
     pub opened_at: DateTimeUtc,
+    /// The id of the earlier request that this one resubmits.
     pub resubmission_of: Option<Uuid>,
+    /// The number of that earlier request.
     pub resubmission_number: Option<i64>,
+    /// A key made of the action and the target. A newer request supersedes older ones with the same key.
     pub aim: Option<String>,
     pub nudged_at: Option<DateTimeUtc>,
-    /// When it was last set back to pending.
+    /// The time when the request last returned to pending.
     pub reopened_at: Option<DateTimeUtc>,
-    /// From when on a reminder may be due.
+    /// The earliest time at which a reminder can be due.
     pub next_reminder_at: Option<DateTimeUtc>,
+    /// Increases with each update, to detect concurrent changes.
     pub version: i32,
-    /// The owner of the API token, where it's known who started the job.
+    /// The owner of the API token, if the requester is the member who started the job.
     pub opened_by_id: Option<Uuid>,
 }
 

@@ -1,4 +1,4 @@
-//! One review by one member; gone when retracted.
+//! One member's review of a request. The row is deleted if the review is retracted.
 
 use sea_orm::entity::prelude::*;
 
@@ -12,8 +12,9 @@ pub struct Model {
     pub verdict: String,
     pub comment: String,
     pub at: DateTimeUtc,
+    /// The kind of second factor that confirmed the review, if a policy required one.
     pub confirmed: Option<String>,
-    /// The member as whose delegate the reviewer decided.
+    /// The member for whom the reviewer acted as a delegate.
     pub on_behalf_of: Option<Uuid>,
 }
 

@@ -1,4 +1,4 @@
-//! A provider that manages an organization's people.
+//! A SCIM connection to an identity provider that manages an organization's members.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! A user in a group of a provider.
+//! The membership of a SCIM user in a SCIM group.
 
 use sea_orm::entity::prelude::*;
 

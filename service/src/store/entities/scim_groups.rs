@@ -1,4 +1,4 @@
-//! A group that a provider sent.
+//! A group that an identity provider created through SCIM.
 
 use sea_orm::entity::prelude::*;
 
@@ -8,6 +8,7 @@ pub struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub id: Uuid,
     pub connection_id: Uuid,
+    /// The normalized display name, for lookups.
     pub name_key: String,
     pub external_id: Option<String>,
     pub name: String,

@@ -1,4 +1,4 @@
-//! What a provider took from a member.
+//! The access that a SCIM provider has removed from a member.
 
 use sea_orm::entity::prelude::*;
 
@@ -9,7 +9,9 @@ pub struct Model {
     pub member_id: Uuid,
     #[sea_orm(primary_key, auto_increment = false)]
     pub issuer: String,
+    /// Whether this provider deactivated the member. Only then can it reactivate them.
     pub deactivated: bool,
+    /// The groups that the member has left since a login last reported their groups, as JSON.
     pub left_groups: String,
 }
 

@@ -1,4 +1,4 @@
-//! What a service account has besides its row among members.
+//! The columns that a service account has in addition to its row in `members`.
 
 use sea_orm::entity::prelude::*;
 

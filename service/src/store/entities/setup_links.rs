@@ -1,4 +1,4 @@
-//! A one-time address for the first set-up.
+//! A one-time link for the initial setup.
 
 use sea_orm::entity::prelude::*;
 

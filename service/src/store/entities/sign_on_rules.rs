@@ -1,4 +1,4 @@
-//! What an organization chose for single sign-on.
+//! An organization's single sign-on rules.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Who is in which team.
+//! Assigns a member to a team.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! A set of members.
+//! A team: a named set of members.
 
 use sea_orm::entity::prelude::*;
 

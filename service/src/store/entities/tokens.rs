@@ -1,4 +1,4 @@
-//! An API token; only the hash of its secret.
+//! An API token. Only the hash of its secret is stored.
 
 use sea_orm::entity::prelude::*;
 
@@ -12,7 +12,9 @@ pub struct Model {
     pub name: String,
     pub prefix: String,
     pub secret_hash: String,
+    /// The hash of the secret before the last rotation.
     pub previous_hash: Option<String>,
+    /// The time until which the previous secret is still accepted.
     pub previous_until: Option<DateTimeUtc>,
     pub previous_used_at: Option<DateTimeUtc>,
     pub scopes: String,
@@ -20,6 +22,7 @@ pub struct Model {
     pub expires_at: Option<DateTimeUtc>,
     pub last_used_at: Option<DateTimeUtc>,
     pub revoked_at: Option<DateTimeUtc>,
+    /// The trusted pipeline whose jobs can exchange their ID tokens for this token, as JSON.
     pub pipeline: Option<String>,
 }
 

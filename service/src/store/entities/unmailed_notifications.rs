@@ -1,4 +1,4 @@
-//! A kind of notifications that a member does not want by email.
+//! A kind of notification that a member doesn't want by email.
 
 use sea_orm::entity::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Where an organization sends its events.
+//! A webhook: an endpoint that receives an organization's events.
 
 use sea_orm::entity::prelude::*;
 
@@ -11,15 +11,19 @@ pub struct Model {
     pub name: String,
     pub format: String,
     pub url: String,
+    /// The filter that selects the events to send.
     pub events: String,
     pub secret: String,
     pub previous_secret: Option<String>,
+    /// The end of the grace period for `previous_secret` after a rotation.
     pub previous_until: Option<DateTimeUtc>,
     pub enabled: bool,
     pub disabled_because: Option<String>,
     pub created_at: DateTimeUtc,
     pub paused_until: Option<DateTimeUtc>,
+    /// The CDEvents version, for the CDEvents format.
     pub cdevents: String,
+    /// The chat product that messages are formatted for, such as Slack or Rocket.Chat.
     pub chat: String,
 }
 

@@ -10,18 +10,18 @@ use sea_orm::sea_query::ExprTrait;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
-/// An execution for which there is something to do.
+/// An execution that a worker has to claim, send or fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Due {
     pub id: ExecutionId,
     pub organization: OrganizationId,
     pub request: RequestId,
     pub state: ExecutionState,
-    /// `None` if it was deleted.
+    /// `None` if the executor has been deleted.
     pub executor: Option<ExecutorId>,
 }
 
-/// What is due, of all organizations, the oldest first, except for the executors in `busy`.
+/// Returns the due executions of all organizations, longest due first, except those of `busy` executors.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Result<Vec<Due>, Error> {
     let found: Vec<(Uuid, Uuid, Uuid, String, Option<Uuid>)> = rows::Entity::find()
         .select_only()
@@ -40,10 +40,10 @@ pub async fn due(tx: &Tx, now: Timestamp, limit: u64, busy: &[ExecutorId]) -> Re
     due.collect()
 }
 
-/// Takes an execution that is to be handed over, until an instant. `None` where that is not due any more.
+/// Leases an execution for sending until `until`. Returns `None` if it's no longer due.
 ///
-/// It waits for whoever holds the row, since they may only look at it: were it skipped, nobody would take it in this
-/// round.
+/// Waits for a locked row instead of skipping it. The lock's holder might only be reading, and then no one would send
+/// the execution in this round.
 pub async fn lease(tx: &Tx, id: ExecutionId, now: Timestamp, until: Timestamp) -> Result<Option<Execution>, Error> {
     let found = rows::Entity::find_by_id(id.0)
         .filter(C::State.eq(ExecutionState::Sent.word()))

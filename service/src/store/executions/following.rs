@@ -1,4 +1,4 @@
-//! What becomes of an execution by what happens to its request.
+//! Creates, ends and withdraws executions as their requests change.
 
 use super::{C, Execution, lock, of_request, rows, to_row, update};
 use crate::store::entities::requests;
@@ -13,9 +13,9 @@ use governance::{Action, Executor, Facts, StateName, Timestamp};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
-/// Brings the execution of a request in line with an outcome: approved, it is put on its way where an executor is
-/// in charge; with its result, it ends; no longer approved, it is withdrawn. Gives what
-/// [`Attached::execution`](crate::store::Attached) is afterwards.
+/// Updates a request's execution to match an outcome. An approval queues an execution if an executor is responsible, a
+/// result ends it, and a lost approval withdraws it. Returns the new value of
+/// [`Attached::execution`](crate::store::Attached).
 pub(in crate::store) async fn follow(
     tx: &Tx,
     organization: OrganizationId,
@@ -50,7 +50,7 @@ pub(in crate::store) async fn follow(
     Ok(true)
 }
 
-/// Gives the request to the executor in charge; false if there is none.
+/// Queues an execution for the responsible executor. Returns `false` if there is none.
 async fn begin(
     tx: &Tx,
     organization: OrganizationId,
@@ -88,7 +88,8 @@ async fn begin(
     Ok(true)
 }
 
-/// `detail` is what was reported with the result, unless that was given up: what the executor said last stays then.
+/// Ends a request's execution and stores the reported `detail`. If `given_up` is set, the executor's last message stays
+/// instead.
 async fn end(
     tx: &Tx,
     request: RequestId,
@@ -107,21 +108,21 @@ async fn end(
     update(tx, &execution).await
 }
 
-/// Takes a request out of its executor's hands, where it is not claimed: callers may do so again.
+/// Deletes a request's execution unless it's already claimed. Callers can then claim the request themselves.
 pub async fn withdraw(tx: &Tx, request: RequestId) -> Result<(), Error> {
     let query = rows::Entity::delete_many().filter(C::RequestId.eq(request.0)).filter(C::ClaimId.is_null());
     query.exec(&**tx).await?;
     Ok(())
 }
 
-/// The same for all that an executor was not given yet, since it is removed.
+/// Withdraws all unclaimed executions of an executor that is being deleted.
 pub async fn withdraw_all(tx: &Tx, executor: ExecutorId) -> Result<(), Error> {
     let query = rows::Entity::delete_many().filter(C::ExecutorId.eq(executor.0)).filter(C::ClaimId.is_null());
     query.exec(&**tx).await?;
     Ok(())
 }
 
-/// The same for what an executor was not given yet and does not carry out any more, as it is now.
+/// Withdraws an executor's unclaimed executions for actions that it no longer handles.
 pub async fn withdraw_given_up(tx: &Tx, charge: &Charge) -> Result<(), Error> {
     let query = rows::Entity::find().filter(C::ExecutorId.eq(charge.id.0)).filter(C::ClaimId.is_null());
     let unclaimed = query.all(&**tx).await?.into_iter().map(|row| row.request_id);

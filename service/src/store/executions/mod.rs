@@ -1,9 +1,9 @@
-//! Requests in the hands of their executors: at most one execution a request, written in the transaction in which
-//! it was approved.
+//! Stores executions: requests that are handed to an executor. A request has at most one, inserted in the transaction
+//! that approves it.
 //!
-//! [`follow`] keeps an execution in line with its request, at the one door by which requests are written. Everything
-//! else is what the workers and the executor do. Who changes an execution locks it; where the request is
-//! locked too, that comes first.
+//! Every write of a request calls [`sync_with_request`] to keep its execution consistent. All other changes come from
+//! the workers and the executor. Lock an execution before changing it. If you also lock its request, lock the request
+//! first.
 
 mod due;
 mod following;
@@ -23,39 +23,40 @@ use governance::execution::{Course, ExecutionState, GivenUp};
 use governance::ids::{ClaimId, ExecutionId, ExecutorId, OrganizationId, RequestId};
 use rows::Column as C;
 
-/// An execution as it is kept.
+/// A stored execution.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Execution {
     pub id: ExecutionId,
     pub organization: OrganizationId,
     pub request: RequestId,
-    /// `None` where it was removed since.
+    /// `None` if the executor has been deleted.
     pub executor: Option<ExecutorId>,
-    /// What the executor belongs to, in words: "project api".
+    /// The executor's project or cluster as display text, such as "project api".
     pub of: String,
     pub host: String,
-    /// Where it is sent to: the executor's address at the claim, for as long as it is. What one address may have
-    /// begun is never sent to another.
+    /// The executor's URL at the time of the claim, stored until sending ends. Retries never go to another URL, because
+    /// the first one can have started the work.
     pub url: Option<String>,
     pub state: ExecutionState,
-    /// How many attempts to hand it over were begun.
+    /// The number of attempts to send the request that were started.
     pub attempts: u32,
+    /// The executor's time limit for reporting a result.
     pub limit_minutes: u32,
-    /// That by which the request is in the executor's hands.
+    /// The claim that was made for the executor.
     pub claim: Option<ClaimId>,
-    /// What is kept of the secret in the callback's address.
+    /// The hash of the secret in the callback URL.
     pub callback_hash: Option<String>,
-    /// What is sent, the same in every attempt, for as long as it is.
+    /// The body to send, identical for all attempts. Cleared when sending ends.
     pub body: Option<String>,
-    /// What was said of it last, by its executor or by who reported the result in its place.
+    /// The latest message from the executor, or from the person who reported the result instead.
     pub detail: String,
-    /// Why it failed without a report.
+    /// The reason why the execution failed without a report from the executor.
     pub given_up: Option<GivenUp>,
     pub last_status: Option<u16>,
-    /// What stood in the way of the claim or of the last attempt.
+    /// The error of the claim or of the last attempt.
     pub last_error: Option<String>,
     pub created_at: Timestamp,
-    /// When there is something to do: to claim it, to hand it over, to fail it.
+    /// The time when a worker next has to claim, send or fail the execution.
     pub next_at: Option<Timestamp>,
     pub deadline: Option<Timestamp>,
     pub acknowledged_at: Option<Timestamp>,
@@ -63,24 +64,24 @@ pub struct Execution {
 }
 
 impl Execution {
-    /// How far it has come.
+    /// Returns the state, time limit and deadline.
     pub fn course(&self) -> Course {
         let limit = TimeDelta::minutes(self.limit_minutes.into());
         Course { state: self.state, limit, deadline: self.deadline }
     }
 
-    /// Why it has failed by the passing of time, if it has.
+    /// Returns the reason for failing the execution if its deadline has passed.
     pub fn overdue(&self, now: Timestamp) -> Option<GivenUp> {
         self.course().overdue(now)
     }
 
-    /// Moves it on to where it has come.
+    /// Sets the state and the deadline.
     pub fn set_course(&mut self, course: Course) {
         self.state = course.state;
         self.deadline = course.deadline;
     }
 
-    /// The executor has it: from now on only its time limit is waited for.
+    /// Records the executor's acknowledgement. Sending ends, and the execution is next due at its deadline.
     pub fn acknowledge(&mut self, course: Course, now: Timestamp) {
         self.set_course(course);
         self.next_at = course.deadline;
@@ -89,7 +90,7 @@ impl Execution {
         self.last_error = None;
     }
 
-    /// Nothing more comes of it.
+    /// Moves the execution to a final state.
     pub fn end(&mut self, state: ExecutionState, now: Timestamp) {
         self.state = state;
         (self.next_at, self.deadline) = (None, None);

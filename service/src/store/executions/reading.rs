@@ -1,4 +1,4 @@
-//! Looking at executions, and writing what was locked.
+//! Loads, locks and updates executions.
 
 use super::{C, Execution, of_row, rows, to_row};
 use crate::store::entities::requests;
@@ -10,44 +10,43 @@ use governance::wire::requests::RequestRef;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 use std::collections::BTreeMap;
 
-/// The execution of a request, if it is in an executor's hands.
 pub async fn of_request(tx: &Tx, request: RequestId) -> Result<Option<Execution>, Error> {
     rows::Entity::find().filter(C::RequestId.eq(request.0)).one(&**tx).await?.map(of_row).transpose()
 }
 
-/// The same for a request that was loaded: most have none, and nothing is read for them.
+/// Like [`find_by_request`], but skips the query if `attached` shows that the request has no execution, as most don't.
 pub async fn attached(tx: &Tx, request: RequestId, attached: &Attached) -> Result<Option<Execution>, Error> {
     if attached.execution { of_request(tx, request).await } else { Ok(None) }
 }
 
-/// The execution whose callback has this secret, by what is kept of it.
+/// Finds an execution by the hash of its callback secret.
 pub async fn by_callback(tx: &Tx, hash: &str) -> Result<Option<Execution>, Error> {
     rows::Entity::find().filter(C::CallbackHash.eq(hash)).one(&**tx).await?.map(of_row).transpose()
 }
 
-/// An execution as it is now, locked for a change. It may be gone.
+/// Loads an execution and locks it for update. Returns `None` if it has been deleted.
 pub async fn lock(tx: &Tx, id: ExecutionId) -> Result<Option<Execution>, Error> {
     rows::Entity::find_by_id(id.0).lock_exclusive().one(&**tx).await?.map(of_row).transpose()
 }
 
-/// Writes an execution that was locked.
+/// Saves an execution. Call [`lock`] first.
 pub async fn update(tx: &Tx, execution: &Execution) -> Result<(), Error> {
     to_row(execution)?.into_active_model().reset_all().update(&**tx).await?;
     Ok(())
 }
 
-/// A request as the list of an executor names it.
+/// The summary of a request in an executor's list of executions.
 #[derive(Clone, Debug)]
 pub struct Named {
     pub request: RequestRef,
     pub action: Action,
-    /// What the action does, before the name of the target.
+    /// The action's headline text, which precedes the target's name.
     pub verb: String,
-    /// The target in words.
+    /// The target's display name.
     pub target: String,
 }
 
-/// The newest executions of an executor, the newest first, each with its request.
+/// Returns an executor's latest executions with their requests, newest first.
 pub async fn of_executor(tx: &Tx, id: ExecutorId, limit: u64) -> Result<Vec<(Named, Execution)>, Error> {
     let query = rows::Entity::find().filter(C::ExecutorId.eq(id.0)).order_by_desc(C::Id).limit(limit);
     let found = query.all(&**tx).await?;

@@ -1,4 +1,5 @@
-//! The facts that decisions are taken on.
+//! Loads an organization's [`Facts`]: the settings, members, resources, policies and break-glass sessions that
+//! decisions depend on.
 
 mod reading;
 mod snapshot;
@@ -14,27 +15,18 @@ use governance::break_glass::{Limits, Sessions};
 use governance::ids::OrganizationId;
 use governance::{Directory, Facts, PolicySet, Roster, Settings, Shared};
 
-/// Everything that decisions about one organization are taken on.
-///
-/// # Errors
-/// The organization does not exist.
+/// Loads an organization's facts, from the cache if it's current.
 pub async fn load(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
     of(&snapshot(tx, organization).await?)
 }
 
-/// The same for a change: what is read stays as it is until the transaction ends.
-///
-/// # Errors
-/// As [`load`].
+/// Like [`load`], but locks the organization, so that no one else changes the facts until the transaction ends.
 pub async fn load_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
     of(&snapshot_for_change(tx, organization).await?)
 }
 
-/// The same for a change of requests alone: what follows in the transaction sees the same facts without reading them, until
-/// [`Tx::release_snapshots`]. Call it before the transaction writes anything.
-///
-/// # Errors
-/// As [`load`].
+/// Like [`load_for_change`], for transactions that only change requests. Later reads in the transaction reuse these
+/// facts without a query, until [`Tx::release_snapshots`]. Call it before the first write.
 pub async fn hold_for_change(tx: &Tx, organization: OrganizationId) -> Result<Facts, Error> {
     let snapshot = match tx.locked_snapshot(organization) {
         Some(snapshot) => snapshot.clone(),
@@ -54,44 +46,28 @@ fn of(Snapshot { row, facts }: &Snapshot) -> Result<Facts, Error> {
     })
 }
 
-/// An organization's settings.
-///
-/// # Errors
-/// The organization does not exist.
 pub async fn settings(tx: &Tx, organization: OrganizationId) -> Result<Settings, Error> {
     settings_of(&snapshot(tx, organization).await?.row)
 }
 
-/// The break-glass sessions of an organization whose end is not written down yet, with the time of its newest
-/// event: for what looks at nothing else.
-///
-/// # Errors
-/// The organization does not exist.
+/// Returns the break-glass sessions whose end isn't recorded yet, with the time of the newest event. Use it if you need
+/// no other facts.
 pub async fn sessions(tx: &Tx, organization: OrganizationId) -> Result<Sessions, Error> {
     let Snapshot { row, facts } = snapshot(tx, organization).await?;
     Ok(Sessions::new(facts.sessions.clone(), row.event_at))
 }
 
-/// Everyone of an organization.
-///
-/// # Errors
-/// The organization does not exist.
+/// Returns an organization's members, teams and roles.
 pub async fn roster(tx: &Tx, organization: OrganizationId) -> Result<Roster, Error> {
     Ok(snapshot(tx, organization).await?.facts.roster.clone())
 }
 
-/// The resources of an organization that are not deleted.
-///
-/// # Errors
-/// The organization does not exist.
+/// Returns an organization's resources, except deleted ones.
 pub async fn directory(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
     Ok(snapshot(tx, organization).await?.facts.directory.clone())
 }
 
-/// The templates that can gate, each in its current version, and their bindings.
-///
-/// # Errors
-/// The organization does not exist.
+/// Returns the current version of each unarchived policy, and the bindings.
 pub async fn policy_set(tx: &Tx, organization: OrganizationId) -> Result<Shared<PolicySet>, Error> {
     Ok(snapshot(tx, organization).await?.facts.policies.clone())
 }

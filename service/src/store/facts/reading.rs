@@ -1,4 +1,4 @@
-//! Reading people, resources and policies from their rows.
+//! Loads an organization's members, resources and policies from the database.
 
 use crate::Error;
 use crate::store::entities::{clusters, environments, member_roles, members, org_roles, projects, team_members, teams};
@@ -13,7 +13,7 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Everyone of an organization, with the delegations in force.
+/// Loads the members, service accounts, teams, roles and active delegations.
 pub(super) async fn roster(tx: &Tx, organization: OrganizationId) -> Result<Roster, Error> {
     let people = members::Entity::find().filter(members::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
     let all_teams = teams::Entity::find().filter(teams::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
@@ -69,7 +69,7 @@ fn role_of(row: org_roles::Model) -> Result<OrgRole, Error> {
     Ok(OrgRole { id: OrgRoleId(row.id), name: row.name, permissions, built_in: row.built_in })
 }
 
-/// The resources of an organization that are not deleted.
+/// Loads the custom actions and all resources that aren't deleted.
 pub(super) async fn directory(tx: &Tx, organization: OrganizationId) -> Result<Directory, Error> {
     let projects = projects::Entity::find()
         .filter(projects::Column::OrganizationId.eq(organization.0))
@@ -132,7 +132,7 @@ fn environment_of(row: environments::Model) -> Environment {
     }
 }
 
-/// The templates that can gate, each in its current version, and their bindings.
+/// Loads the current version of each unarchived policy, and the bindings.
 pub(super) async fn policy_set(tx: &Tx, organization: OrganizationId) -> Result<PolicySet, Error> {
     let live = policies::list(tx, organization, false).await?.into_iter().map(|stored| Policy {
         id: stored.id,

@@ -1,10 +1,11 @@
-//! What an organization's decisions depend on besides its requests, kept in memory while nobody changes it.
+//! Versioned, cached snapshots of an organization's facts: everything that decisions depend on, apart from requests.
 //!
-//! Whatever changes it renews the organization's `facts_version` in the same transaction: triggers of the database do. A
-//! transaction reads the version first, and all that is kept under it is then as the transaction itself would read it, also
-//! where another process changed it a moment ago. A version is a random value, so one that was rolled back never comes again.
+//! Database triggers replace the organization's `facts_version` in every transaction that changes a fact. A transaction
+//! reads the version first. Facts cached under that version equal what the transaction would read itself, even right
+//! after another process changed them. Versions are random, so a rolled-back one never recurs.
 //!
-//! A new table or column that decisions read needs its trigger, in a migration. `service/tests/facts.rs` tries every column.
+//! If decisions read a new table or column, add its trigger in a migration. `service/tests/facts.rs` tests every
+//! column.
 
 use super::reading;
 use crate::store::entities::organizations as rows;
@@ -20,26 +21,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The facts of one organization that are kept in memory.
+/// The cached facts of one organization.
 #[derive(Debug)]
 pub struct CachedFacts {
     pub(in crate::store) roster: Roster,
-    /// The members in the order of lists.
+    /// The member ids, sorted by name.
     pub(in crate::store) by_name: Arc<[MemberId]>,
-    /// When each member joined.
+    /// The time when each member joined.
     pub(in crate::store) joined: Arc<BTreeMap<MemberId, Timestamp>>,
     pub(in crate::store) directory: Directory,
     pub(in crate::store) policies: Shared<PolicySet>,
-    /// The break-glass sessions whose end is not written down yet.
+    /// The break-glass sessions whose end isn't recorded yet.
     pub(in crate::store) sessions: Vec<Session>,
     pub(in crate::store) executors: Vec<executors::Executor>,
-    /// The enabled webhooks, and the events that they want.
+    /// The enabled webhooks and their event filters.
     pub(in crate::store) webhooks: Vec<(WebhookId, EventFilter)>,
-    /// Who does not want to be told of a kind.
+    /// The members who turned off each kind of notification.
     pub(in crate::store) muted: OptOuts,
-    /// Who does not want to be told of it by email.
+    /// The members who turned off emails for each kind of notification.
     pub(in crate::store) unmailed: OptOuts,
-    /// The API tokens that are not revoked.
+    /// The API tokens that aren't revoked.
     pub(in crate::store) tokens: BTreeSet<TokenId>,
 }
 
@@ -51,10 +52,10 @@ impl CachedFacts {
     }
 }
 
-/// The members who turned a kind of notification off.
+/// For each kind of notification, the members who turned it off.
 pub(in crate::store) type OptOuts = BTreeMap<NotificationKind, BTreeSet<MemberId>>;
 
-/// Members by the kind that they turned off. A kind that is not known any more says nothing.
+/// Groups `(member, kind)` rows by kind. Ignores kinds that no longer exist.
 pub(in crate::store) fn opt_outs(rows: impl Iterator<Item = (Uuid, String)>) -> OptOuts {
     let mut opt_outs = OptOuts::new();
     for (member, kind) in rows {
@@ -65,7 +66,7 @@ pub(in crate::store) fn opt_outs(rows: impl Iterator<Item = (Uuid, String)>) -> 
     opt_outs
 }
 
-/// Reads the facts anew.
+/// Loads the facts from the database, bypassing the cache.
 pub async fn read(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
     let roster = reading::roster(tx, organization).await?;
     let by_name: BTreeSet<_> = roster.members().map(|member| (sort_key(&member.name), member.id)).collect();
@@ -84,12 +85,12 @@ pub async fn read(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, 
     })
 }
 
-/// The same for keeping. Where nobody changed, the people stay the same value, with what was worked out about them: who can
-/// approve what takes a while in a large organization, and most changes of facts are others.
+/// Reloads the facts for the cache. If no member has changed, reuses the cached roster, to keep the results computed
+/// for it. Working out who can approve what is slow in a large organization, and most changes don't affect members.
 async fn renew(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Error> {
     let mut facts = read(tx, organization).await?;
     if let Some(before) = tx.facts_cache().get_any_version(organization) {
-        // Nobody changes where one of them approves for another.
+        // A change of delegations alone doesn't count as a change of members.
         let same = before.roster.clone().with_delegations(facts.roster.delegations().iter().cloned());
         if same == facts.roster {
             facts.roster = same;
@@ -98,20 +99,17 @@ async fn renew(tx: &Tx, organization: OrganizationId) -> Result<CachedFacts, Err
     Ok(facts)
 }
 
-/// An organization at one instant: its row, and its facts.
+/// An organization's row and facts at one point in time.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     pub(in crate::store) row: Arc<rows::Model>,
     pub facts: Arc<CachedFacts>,
 }
 
-/// What decisions about an organization depend on, as this transaction sees it.
-///
-/// # Errors
-/// The organization does not exist.
+/// Returns the organization's snapshot as this transaction sees it.
 pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
     if let Some(snapshot) = tx.snapshot(id) {
-        // The tests find every change that forgets to release it.
+        // Lets tests catch any write that changes the facts without releasing the pinned snapshot.
         if cfg!(debug_assertions) && !tx.reads() {
             let row = organizations::row(tx, id).await?;
             assert_eq!(row.facts_version, snapshot.row.facts_version, "the facts changed meanwhile");
@@ -124,7 +122,8 @@ pub async fn snapshot(tx: &Tx, id: OrganizationId) -> Result<Snapshot, Error> {
             Some(facts) => Snapshot { row: Arc::new(row), facts },
             None => {
                 let facts = renew(tx, id).await;
-                // Others can commit between two statements. The result is then of no version, and can even be an error.
+                // Another transaction can commit between two statements. The facts then match no version, and loading
+                // them can even fail.
                 if !tx.sees_one_state() && organizations::row(tx, id).await?.facts_version != row.facts_version {
                     continue;
                 }

@@ -1,11 +1,12 @@
-//! The requests of an organization that are not at their end, in memory: what counts are made of, and what waits for a
-//! member. Looking through all of them takes less time than asking the database for one.
+//! Caches each organization's open requests (pending, approved or executing), for counts and for members' inboxes.
+//! Scanning all of them in memory is faster than a single database query.
 //!
-//! No request changes without an event, so the newest event tells how far this is up to date. A reader that sees newer
-//! events reads anew the requests that they tell of, and no others. Notifications between processes play no part in it.
+//! Every change to a request records an event, so the newest event marks how current the cache is. A reader that sees
+//! newer events reloads only the requests that they refer to. The cache doesn't rely on notifications between
+//! processes.
 //!
-//! PostgreSQL can lose the last events when a standby takes over that was behind, and then gives their numbers again. A
-//! reader who doesn't find the newest event that is known here reads everything anew.
+//! After a failover to a lagging standby, PostgreSQL can lose the last events and reuse their sequences. A reader that
+//! can't find the cache's newest event reloads everything.
 
 mod needs;
 mod news;
@@ -30,50 +31,51 @@ use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;
 
-/// How many requests of all organizations together are kept: some 100 MB.
+/// The limit for all organizations together: about 100 MB.
 const REQUESTS: usize = 200_000;
 
-/// How many pending requests for break-glass come before all others, at most.
+/// The maximum number of pending break-glass requests that are listed ahead of all other requests.
 const EMERGENCIES: usize = 50;
 
-/// A policy in a version.
+/// The id and version of a policy, as frozen on a request.
 pub type Frozen = (TemplateId, i32);
 
-/// One request.
+/// The cached summary of a pending, approved or executing request.
 #[derive(Clone, Debug)]
 pub(crate) struct Unfinished {
     pub id: Uuid,
     pub number: i64,
     pub state: StateName,
     pub requester: MemberId,
-    /// The owner of the API token, where it's known who started the job.
+    /// The owner of the API token, if the requester is the member who started the job.
     opened_by: Option<MemberId>,
     pub opened_at: Timestamp,
     pub kind: String,
     pub risk_rank: i32,
+    /// Whether the request is for a break-glass session.
     pub is_emergency: bool,
     pub changes_policies: bool,
     deadline: Option<Timestamp>,
-    /// The policies that it waits for while it is pending, in order.
+    /// The policies that a pending request must satisfy, sorted.
     pub awaits: Vec<Frozen>,
-    /// The reviews, in order. One that is pending has none but approvals.
+    /// The reviews, sorted. A pending request has only approvals.
     reviews: Vec<Approval>,
-    /// Its place in [`Answers`]. A request that changes gets another.
+    /// The request's index in [`NeedsApprovalCache`]. A changed request gets a new slot.
     slot: usize,
 }
 
 impl Unfinished {
-    /// Whether it is in that state at an instant: a deadline that has come counts, recorded or not.
+    /// Whether the request is in `state` at `now`. A passed deadline counts as expiry even if that isn't recorded yet.
     pub(crate) fn is(&self, state: StateName, now: Timestamp) -> bool {
         self.state == state && (state == StateName::Executing || self.deadline.is_some_and(|deadline| deadline > now))
     }
 
-    /// Who can't approve it where a policy bars the requester.
+    /// Returns the members who can't approve the request if a policy excludes the requester.
     fn requesters(&self) -> Requesters {
         Requesters::from(self.requester).and(self.opened_by)
     }
 
-    /// Its place in an order.
+    /// Returns the request's pagination cursor for `order`.
     fn cursor(&self, order: Order) -> Cursor {
         match order {
             Order::Newest => Cursor::Newest(self.number),
@@ -83,57 +85,56 @@ impl Unfinished {
     }
 }
 
-/// The unfinished requests of one organization.
+/// The cached open requests of one organization.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct All {
-    /// The newest event that this knows of; `None` until something is read.
+    /// The newest event that the cache reflects. `None` before the first load.
     newest: Option<Newest>,
-    /// In the order of their numbers.
+    /// The requests, sorted by number.
     requests: Vec<Unfinished>,
-    /// How many slots were given out.
+    /// The number of slots assigned so far.
     slots: usize,
     answers: Answers,
-    /// All that they wait for, and some that none waits for any more.
+    /// The pending policies of all requests, plus some that are no longer referenced.
     policies: Policies,
 }
 
 type Policies = BTreeMap<Frozen, Arc<Policy>>;
 
-/// The newest event of an organization, as a reader saw it.
+/// An organization's newest event at the time of a read.
 #[derive(Clone, Copy, Debug)]
 struct Newest {
     sequence: i64,
     id: Uuid,
-    /// The latest time that any event bore.
+    /// The latest timestamp of any event.
     at: Option<Timestamp>,
-    /// When it was read.
     read: Instant,
 }
 
 impl All {
-    /// Whether a transaction sees events that this doesn't know of.
+    /// Whether the transaction sees events that the cache doesn't reflect.
     fn lacks(&self, row: &organizations::Model, tx: &Tx) -> bool {
         let Some(newest) = &self.newest else { return true };
         match row.event_sequence.cmp(&newest.sequence) {
             Ordering::Greater => true,
             Ordering::Equal => row.event_at != newest.at,
-            // One that began earlier sees less. To any other, events were lost.
+            // A transaction that began before the cache was read sees fewer events. For a later one, events were lost.
             Ordering::Less => tx.began() > newest.read,
         }
     }
 
-    /// Every one, in the order of their numbers.
+    /// Iterates over the requests in order of their numbers.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Unfinished> {
         self.requests.iter()
     }
 
-    /// The policies that a request waits for.
+    /// Returns the policies that a pending request must satisfy.
     fn awaited(&self, request: &Unfinished) -> impl Iterator<Item = &Policy> {
         let policies = &self.policies;
         request.awaits.iter().filter_map(move |frozen| policies.get(frozen)).map(|policy| &**policy)
     }
 
-    /// The ids of a part of those that fit, in its order.
+    /// Returns the ids on one page of the requests that match `filter`, in the page's order.
     pub(in crate::store) fn part(&self, part: &Part, fits: impl Fn(&Unfinished) -> bool) -> Vec<Uuid> {
         let after = part.after.map(Cursor::rank);
         let place = |request: &&Unfinished| request.cursor(part.order).rank();
@@ -151,7 +152,7 @@ impl All {
         in_order.filter(behind).filter(|request| fits(request)).take(limit).map(|request| request.id).collect()
     }
 
-    /// The ids of pending requests that someone could finish `before` a change of people, but no one `after` it.
+    /// Returns the ids of pending requests that can reach their quorum with the roster `before`, but not with `after`.
     pub(crate) fn newly_blocked(&self, before: &Roster, after: &Roster, now: Timestamp) -> Vec<Uuid> {
         let mut rosters = [before, after].map(Blocked::by);
         let is_newly_blocked = |request: &&Unfinished| {
@@ -164,7 +165,7 @@ impl All {
         pending.filter(is_newly_blocked).map(|request| request.id).collect()
     }
 
-    /// The ids of pending requests for break-glass.
+    /// Returns the ids of pending break-glass requests.
     pub(crate) fn emergencies(&self, now: Timestamp) -> Vec<Uuid> {
         let pending = self.iter().filter(|request| request.is_emergency && request.is(StateName::Pending, now));
         pending.map(|request| request.id).take(EMERGENCIES).collect()
@@ -173,8 +174,8 @@ impl All {
 
 pub(in crate::store) type OpenRequestsCache = OrgCache<Arc<All>>;
 
-/// Looks at the unfinished requests of an organization as a transaction sees them, or a little newer. It has to be one
-/// that only reads: what another one has written may never come to be.
+/// Calls `work` with an organization's open requests, as the transaction sees them or slightly newer. The transaction
+/// must be read-only, because uncommitted writes must not reach the cache.
 pub(crate) async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl FnOnce(&All) -> T) -> Result<T, Error> {
     let row = snapshot(tx, organization).await?.row;
     let kept = tx.read_caches()?.open_requests.entry(organization);
@@ -183,11 +184,11 @@ pub(crate) async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl Fn
         return Ok(work(&all));
     }
     let news = News::read(tx, &row, &all).await?;
-    // What nobody looks at is changed without a copy.
+    // Release this reference, so that `Arc::make_mut` needs no copy unless another reader holds one.
     drop(all);
     let all = {
         let mut all = lock(&kept);
-        // Another reader may have been faster, and have seen more.
+        // Another reader can have refreshed the cache in the meantime, with newer events.
         if all.lacks(&row, tx) {
             news.add_to(Arc::make_mut(&mut all));
         }
@@ -197,7 +198,8 @@ pub(crate) async fn look<T>(tx: &Tx, organization: OrganizationId, work: impl Fn
     Ok(work(&all))
 }
 
-/// The same in any transaction. One that writes reads them all for itself, and keeps nothing.
+/// Like [`with_open_requests`], but works in any transaction. A write transaction bypasses the cache and loads all
+/// requests.
 pub(crate) async fn look_or_read<T>(
     tx: &Tx,
     organization: OrganizationId,

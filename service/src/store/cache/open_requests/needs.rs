@@ -1,4 +1,4 @@
-//! Which unfinished requests a member can approve, and which need them.
+//! Determines which open requests a member can approve, and which need that member's approval.
 
 use super::{All, Frozen, Unfinished, look};
 use crate::Error;
@@ -13,14 +13,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use uuid::Uuid;
 
-/// How many answers are kept for an organization. Each takes a byte.
+/// The limit for one organization. Each answer takes one byte.
 const ANSWERS: usize = 8_000_000;
 
-/// For each member who looked, whether the request in each slot needs them. The answers hold for one roster.
+/// Caches, per member and request slot, whether the request needs that member's approval. Valid for one roster only.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Answers(Arc<Mutex<(Roster, BTreeMap<MemberId, BySlot>)>>);
 
-/// Copied only to add an answer.
+/// One member's answers, indexed by request slot. `None` means not computed yet. Copied on write.
 type BySlot = Arc<Vec<Option<bool>>>;
 
 impl Answers {
@@ -42,8 +42,8 @@ impl Answers {
 }
 
 impl All {
-    /// The ids of those that need a member's approval. That is what people are told waits for them: the badge, the
-    /// inbox and the page's title count nothing else.
+    /// Returns the ids of the requests that need a member's approval. The badge, the inbox and the page title count
+    /// exactly these.
     pub(crate) fn needing(&self, member: MemberId, roster: &Roster, now: Timestamp) -> Vec<Uuid> {
         let approvable = LazyCell::new(|| self.approvable(member, roster));
         let names: Vec<Approval> = Approval::each_by(member, roster).collect();
@@ -53,14 +53,14 @@ impl All {
             let mut free = names.iter().filter(|name| name.is_free(request.reviews.iter().copied()));
             free.any(|name| Needed::new(*name, roster).by(&policies, &approved, request.requesters()))
         };
-        // Many wait for the same policies after approvals by the same members, or after none.
+        // Many requests have the same policies and the same approvals so far, so compute each combination once.
         let mut known = BTreeMap::new();
         let mut needing = Vec::new();
         let mut answers = self.answers.of(member, roster);
         let mut missed = false;
         for request in self.iter().filter(|request| request.is(StateName::Pending, now)) {
             if answers.get(request.slot).is_none_or(Option::is_none) {
-                // Which other member opened it makes no difference.
+                // The requester only matters if they are involved in one of the approvals.
                 let involved =
                     |id: MemberId| names.iter().chain(&request.reviews).any(|one| [one.of, one.by].contains(&id));
                 let requesters = roster.counted_requesters(request.requesters());
@@ -81,7 +81,8 @@ impl All {
         needing
     }
 
-    /// What a member can approve. Of the roster, the member alone is looked at, and those whose delegate they are.
+    /// Returns the policies under which a member can approve. Uses only the roster entries of the member and their
+    /// delegators.
     pub(crate) fn approvable(&self, member: MemberId, roster: &Roster) -> Approvable {
         let reach = |name: Approval| {
             let (mut others, mut own) = (BTreeSet::new(), BTreeSet::new());
@@ -101,39 +102,39 @@ impl All {
     }
 }
 
-/// The frozen policies under which one member can approve pending requests, as the core decided it for
-/// each of them.
+/// The policy versions under which one member can approve pending requests, as evaluated by `governance`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Approvable {
     pub member: MemberId,
-    /// What others ask for.
+    /// The policies under which the member can approve other people's requests.
     pub others: BTreeSet<Frozen>,
-    /// What the member asks for.
+    /// The policies under which the member can approve their own requests.
     pub own: BTreeSet<Frozen>,
-    /// The same for those whose delegate they are.
+    /// The policies under which the member can approve as a delegate, per delegator.
     pub delegated: Vec<Delegated>,
-    /// Each duplicate, with the member whose own requests theirs are.
+    /// Maps each duplicate member to the member who is the same person. A duplicate's requests count as that member's
+    /// own.
     pub duplicates: BTreeMap<MemberId, MemberId>,
 }
 
-/// The frozen policies under which a delegate can approve pending requests for one member.
+/// The policy versions under which a delegate can approve pending requests on behalf of one member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Delegated {
     pub of: MemberId,
-    /// What others ask for.
+    /// The policies for requests that neither the delegate nor the delegator opened.
     pub others: BTreeSet<Frozen>,
-    /// What either of the two asks for.
+    /// The policies for requests that the delegate or the delegator opened.
     pub own: BTreeSet<Frozen>,
 }
 
 impl Approvable {
-    /// Asks the core about every policy that a pending request of the organization waits for.
+    /// Evaluates the pending policies of all of the organization's requests for one member.
     pub async fn by(tx: &Tx, organization: OrganizationId, member: MemberId, roster: &Roster) -> Result<Self, Error> {
         look(tx, organization, |all| all.approvable(member, roster)).await
     }
 
-    /// Whether the member can approve a request now: it is pending, one of its policies is within the member's reach, and
-    /// the member has not reviewed it. As a delegate, neither has anybody in the other's name.
+    /// Whether the member can approve a request now: it's pending, one of its policies allows the member, and the
+    /// member hasn't reviewed it. To approve as a delegate, there must also be no review in the delegator's name.
     pub(crate) fn has(&self, request: &Unfinished, now: Timestamp) -> bool {
         let waits = |reach: &BTreeSet<Frozen>| request.awaits.iter().any(|frozen| reach.contains(frozen));
         let counted_as = |id: MemberId| self.duplicates.get(&id).copied().unwrap_or(id);

@@ -1,4 +1,4 @@
-//! Reading what changed about unfinished requests.
+//! Loads the changes to open requests and applies them to the cache.
 
 use super::{All, Answers, Frozen, Newest, Policies, Unfinished};
 use crate::store::entities::{events, organizations, pending_policies, policy_versions, requests, reviews};
@@ -14,27 +14,28 @@ use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;
 
-/// The states that are no end.
+/// The states that aren't final.
 const UNFINISHED: [StateName; 3] = [StateName::Pending, StateName::Approved, StateName::Executing];
 
-/// After how many events all is read anew.
+/// If the cache is more events behind than this, all requests are reloaded.
 const FAR: i64 = 1_000;
 
-/// How many requests one statement reads. For many more, PostgreSQL reads all reviews instead of looking them up.
+/// The number of requests per query. With many more, PostgreSQL scans all reviews instead of using the index.
 const AT_ONCE: usize = 128;
 
-/// What changed since an event.
+/// The changes to open requests since the cache's newest event.
 pub(super) struct News {
     newest: Newest,
-    /// The requests that changed; `None` for all.
+    /// The ids of the changed requests. `None` means a full reload.
     changed: Option<BTreeSet<RequestId>>,
+    /// The changed requests that are still open.
     requests: Vec<Unfinished>,
-    /// What these wait for.
+    /// The pending policies of `requests`.
     policies: Policies,
 }
 
 impl News {
-    /// What a transaction sees that isn't known.
+    /// Loads the changes that the transaction sees and `current_cache` lacks.
     pub(super) async fn read(tx: &Tx, row: &organizations::Model, known: &All) -> Result<Self, Error> {
         let (organization, now) = (OrganizationId(row.id), row.event_sequence);
         let since = known.newest;
@@ -62,7 +63,7 @@ impl News {
         for frozen in awaited {
             let is_frozen = |policy: &&Policy| i64::from(policy.version) == i64::from(frozen.1);
             let of_facts = || current.policy(frozen.0).filter(is_frozen).cloned().map(Arc::new);
-            // After lost events, the same id and version can stand for another policy.
+            // After events were lost, the same id and version can refer to a different policy.
             let cached = known.policies.get(&frozen).filter(|_| goes_on).cloned();
             if let Some(policy) = cached.or_else(of_facts) {
                 news.policies.insert(frozen, policy);
@@ -88,7 +89,7 @@ impl News {
             all.requests.insert(place, Unfinished { slot: all.slots, ..request });
             all.slots += 1;
         }
-        // Most slots are unused by now.
+        // Most slots are unused, so renumber them.
         if all.slots > 2 * all.requests.len() {
             all.requests.iter_mut().enumerate().for_each(|(slot, request)| request.slot = slot);
             (all.slots, all.answers) = (all.requests.len(), Answers::default());
@@ -102,7 +103,7 @@ impl News {
     }
 }
 
-/// The events from one number to another, in their order: the id of each, and the request that it tells of.
+/// Returns the id and request id of each event with a sequence in `from..=to`, in order.
 async fn events_between(
     tx: &Tx,
     organization: OrganizationId,
@@ -129,7 +130,7 @@ async fn unfinished_ids(tx: &Tx, organization: OrganizationId) -> Result<Vec<Uui
     Ok(ids.into_tuple().all(&**tx).await?)
 }
 
-/// A request with one of the policies that it waits for and one of its reviews, as far as it has any.
+/// A request, left-joined with one of its pending policies and one of its reviews.
 #[derive(FromQueryResult)]
 struct JoinedRow {
     id: Uuid,
@@ -148,7 +149,7 @@ struct JoinedRow {
     on_behalf_of: Option<Uuid>,
 }
 
-/// Those of these requests that are unfinished, in one statement.
+/// Loads the open requests among `ids` with a single query.
 async fn unfinished(tx: &Tx, organization: OrganizationId, ids: &[Uuid]) -> Result<Vec<Unfinished>, Error> {
     use pending_policies::Column as P;
     use requests::Column as C;
@@ -163,7 +164,7 @@ async fn unfinished(tx: &Tx, organization: OrganizationId, ids: &[Uuid]) -> Resu
         .columns([R::MemberId, R::OnBehalfOf])
         .join(JoinType::LeftJoin, awaited.into())
         .join(JoinType::LeftJoin, reviewed.into())
-        // By their ids, not along all that are unfinished.
+        // Make the database look up the ids instead of scanning all open requests.
         .filter(C::Id.is_in(ids.iter().copied()))
         .filter(common(is_unfinished(organization)))
         .into_model::<JoinedRow>()
@@ -173,7 +174,7 @@ async fn unfinished(tx: &Tx, organization: OrganizationId, ids: &[Uuid]) -> Resu
     rows.chunk_by(|one, next| one.id == next.id).map(of_rows).collect()
 }
 
-/// A request from all of its rows, of which there is at least one.
+/// Builds a request from its joined rows. `rows` must not be empty.
 fn of_rows(rows: &[JoinedRow]) -> Result<Unfinished, Error> {
     let frozen = |row: &JoinedRow| row.policy_id.map(TemplateId).zip(row.version);
     let review = |row: &JoinedRow| {
@@ -200,7 +201,7 @@ fn of_rows(rows: &[JoinedRow]) -> Result<Unfinished, Error> {
     })
 }
 
-/// Policies in the versions that are frozen on requests.
+/// Loads the given policy versions.
 async fn policies(tx: &Tx, frozen: Vec<Frozen>) -> Result<Vec<(Frozen, Arc<Policy>)>, Error> {
     let mut found = Vec::with_capacity(frozen.len());
     for frozen in frozen.chunks(CHUNK / 4) {

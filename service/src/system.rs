@@ -1,4 +1,4 @@
-//! What every verb needs: the database, the clock, new ids, and the address of this installation.
+//! The shared context of all operations: the database, the clock, id generation and the installation's settings.
 
 use crate::accounts::attempts::{Attempts, LoginLimits};
 use crate::accounts::password::Hashing;
@@ -19,7 +19,7 @@ use std::sync::Arc;
 use tokio::sync::Semaphore;
 use uuid::Uuid;
 
-/// The process's shared things; cheap to clone.
+/// The state that the whole process shares. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct System {
     pub store: Store,
@@ -31,7 +31,8 @@ pub struct System {
     analyses: Arc<Analyses>,
     schemas: SchemaChecker,
     watcher: Watcher,
-    /// Lets one open page at a time read its news, so that a change doesn't make hundreds compete with other calls.
+    /// Lets one open page at a time load its live updates, so that one change doesn't make hundreds of pages compete
+    /// with other calls.
     live_reads: Arc<Semaphore>,
     audit_key: AuditKey,
     egress: Arc<[Network]>,
@@ -40,20 +41,19 @@ pub struct System {
     has_passwords: bool,
 }
 
-/// Where the key that signs the audit log is.
+/// The source of the key that signs the audit log.
 #[derive(Clone, Debug, Default)]
 pub(crate) enum AuditKey {
-    /// The database keeps it.
     #[default]
     Kept,
-    /// It came from outside of the database.
+    /// The key was provided from outside the database.
     Given(Arc<SigningKey>),
-    /// It should have come from there, but did not: why, in a sentence without a full stop.
+    /// An external key is configured, but couldn't be loaded. Holds the reason, as a sentence without a full stop.
     Lost(Arc<str>),
 }
 
 impl System {
-    /// A system over a store. `base_url` is the public address, with or without a slash at its end.
+    /// Creates a system with default settings. `base_url` is the public URL, with or without a trailing slash.
     pub fn new(store: Store, clock: Arc<dyn Clock>, base_url: &str) -> Self {
         Self {
             store,
@@ -74,118 +74,114 @@ impl System {
         }
     }
 
-    /// The same with passwords hashed otherwise: tests need it cheap.
+    /// Sets the password hashing parameters. Tests use cheap ones.
     #[must_use]
     pub fn with_hashing(self, hashing: Hashing) -> Self {
         Self { hashing, ..self }
     }
 
-    /// The same with other limits for logging in: a demonstration is for one reader, who may be a robot.
+    /// Sets the limits on login attempts. The demo raises them, because automated tests log in often.
     #[must_use]
     pub fn with_login_limits(self, limits: LoginLimits) -> Self {
         let attempts = Arc::new(Attempts::new(self.clock.clone(), limits));
         Self { attempts, ..self }
     }
 
-    /// The same where an API token may send so many requests a minute, and as many at once. Without this, any number.
+    /// Limits each API token to `per_minute` requests, which can all come in one burst. The default is no limit.
     #[must_use]
     pub fn with_token_rate(self, a_minute: NonZeroU32) -> Self {
         let limiter = Limiter::new(Quota::per_minute(a_minute), self.clock.clone());
         Self { token_rate: Some(Arc::new(limiter)), ..self }
     }
 
-    /// The same with a key for the audit log's checkpoints that is kept outside of the database.
+    /// Sets an external key for signing the audit log's checkpoints.
     #[must_use]
     pub fn with_audit_key(self, key: SigningKey) -> Self {
         Self { audit_key: AuditKey::Given(Arc::new(key)), ..self }
     }
 
-    /// The same where such a key is wanted and cannot be had, and why: a sentence without a full stop, which
-    /// auditors are shown. Everything works but what needs the key.
+    /// Records that the external audit key couldn't be loaded. Auditors see `reason`, a sentence without a full stop.
+    /// Only the features that need the key stop working.
     #[must_use]
     pub fn without_audit_key(self, why: &str) -> Self {
         Self { audit_key: AuditKey::Lost(why.into()), ..self }
     }
 
-    /// Where the key that signs the audit log is.
     pub(crate) fn audit_key(&self) -> &AuditKey {
         &self.audit_key
     }
 
-    /// The same with networks that webhooks may call besides the public internet.
+    /// Sets the networks that webhooks can call in addition to the public internet.
     #[must_use]
     pub fn with_egress(self, allowed: Vec<Network>) -> Self {
         Self { egress: allowed.into(), ..self }
     }
 
-    /// What webhooks may call besides the public internet.
+    /// Returns the networks that webhooks can call in addition to the public internet.
     pub fn egress(&self) -> &[Network] {
         &self.egress
     }
 
-    /// The same where what is told is mailed, too, with this sender. Without it nothing is put on its way by email.
+    /// Enables email, with this sender address. By default, no email is queued.
     #[must_use]
     pub fn with_mail(self, from: &str) -> Self {
         Self { store: self.store.with_mails(), mail_from: Some(from.into()), ..self }
     }
 
-    /// The sender of emails; `None` where there are none.
+    /// Returns the sender address, or `None` if email is disabled.
     pub fn mail_from(&self) -> Option<&str> {
         self.mail_from.as_deref()
     }
 
-    /// The same where people can log in with the accounts of these providers.
+    /// Sets the identity providers that people can log in with.
     #[must_use]
     pub fn with_providers(self, providers: Vec<Provider>) -> Self {
         Self { providers: providers.into(), ..self }
     }
 
-    /// The same where nobody can log in with a password.
+    /// Disables logging in with a password.
     #[must_use]
     pub fn without_passwords(self) -> Self {
         Self { has_passwords: false, ..self }
     }
 
-    /// The providers with whose accounts people can log in, in the order in which they are offered.
+    /// Returns the identity providers, in the order in which they are offered.
     pub fn providers(&self) -> &[Provider] {
         &self.providers
     }
 
-    /// The provider with an issuer.
+    /// Finds an identity provider by its issuer.
     pub(crate) fn provider(&self, issuer: &str) -> Option<&Provider> {
         self.providers.iter().find(|provider| provider.issuer == issuer)
     }
 
-    /// Whether people can log in with passwords.
+    /// Returns whether people can log in with passwords.
     pub fn has_passwords(&self) -> bool {
         self.has_passwords
     }
 
-    /// The same for one page, of which all is read in one transaction.
+    /// Returns a copy for rendering one web page, in which all reads share one transaction.
     #[must_use]
     pub fn for_one_page(&self) -> Self {
         Self { store: self.store.for_one_page(), ..self.clone() }
     }
 
-    /// How passwords are hashed.
+    /// Returns the password hashing parameters.
     pub(crate) fn hashing(&self) -> &Hashing {
         &self.hashing
     }
 
-    /// Who tried to log in how often.
     pub(crate) fn attempts(&self) -> &Attempts {
         &self.attempts
     }
 
-    /// Counts a request of an API token.
-    ///
-    /// # Errors
-    /// [`crate::Error::RateLimited`].
+    /// Counts a call against an API token's rate limit. Fails with [`crate::Error::RateLimited`] if the limit is
+    /// exceeded.
     pub(crate) fn count_token(&self, id: TokenId) -> Result<(), crate::Error> {
         self.token_rate.as_ref().map_or(Ok(()), |limiter| limiter.count(&id).map_err(crate::Error::RateLimited))
     }
 
-    /// Analyses of policies, which wait for their turn.
+    /// Returns the queue of policy analyses.
     pub(crate) fn analyses(&self) -> &Arc<Analyses> {
         &self.analyses
     }
@@ -202,17 +198,16 @@ impl System {
         &self.live_reads
     }
 
-    /// Now.
     pub fn now(&self) -> Timestamp {
         self.clock.now()
     }
 
-    /// A new id, which sorts by time.
+    /// Generates an id that sorts by creation time.
     pub fn new_id<T: From<Uuid>>(&self) -> T {
         Uuid::now_v7().into()
     }
 
-    /// The public address, without a slash at its end.
+    /// Returns the public URL, without a trailing slash.
     pub fn base_url(&self) -> &str {
         &self.base_url
     }

@@ -1,4 +1,4 @@
-//! Whether anybody ever approved a request.
+//! Checks whether anyone has ever approved a request in an organization.
 
 use super::Tx;
 use super::entities::events::{self, Column as C};
@@ -9,13 +9,15 @@ use governance::ids::OrganizationId;
 use sea_orm::sea_query::{Expr, ExprTrait, Order, Query, SelectStatement};
 use sea_orm::{ColumnTrait, ConnectionTrait};
 
-/// Whether a request of the organization was approved by people, and not for want of a policy.
+/// Returns whether reviewers have approved any request. Requests that were approved because no policy applied don't
+/// count.
 pub async fn is_there(tx: &Tx, organization: OrganizationId) -> Result<bool, Error> {
     let query = select(organization);
     Ok(tx.query_one_raw(tx.get_database_backend().build(&query)).await?.is_some())
 }
 
-/// Its statement: goes through the reviews from the first one, and ends at one whose request was approved.
+/// Builds the query for [`exists`]. It scans reviews from the oldest, and stops at the first whose request was
+/// approved.
 pub fn select(organization: OrganizationId) -> SelectStatement {
     let mut approval = Query::select();
     approval

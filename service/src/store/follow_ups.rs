@@ -1,4 +1,4 @@
-//! What reviews of break-glass sessions ask of one member.
+//! Follow-up tasks that reviews of break-glass sessions assign to members.
 
 use super::Tx;
 use super::entities::break_glass_follow_ups::{self as rows, Column as C};
@@ -8,12 +8,12 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Se
 
 pub use rows::Model as Row;
 
-/// Those of a member that are not done. What is due first comes first.
+/// Returns a member's open follow-ups, the earliest due date first.
 pub async fn open_of(tx: &Tx, organization: OrganizationId, owner: MemberId, limit: u64) -> Result<Vec<Row>, Error> {
     Ok(select_open_of(organization, owner, limit).all(&**tx).await?)
 }
 
-/// Its statement.
+/// Builds the query for [`list_open`].
 pub fn select_open_of(organization: OrganizationId, owner: MemberId, limit: u64) -> Select<rows::Entity> {
     rows::Entity::find()
         .filter(C::OwnerId.eq(owner.0))

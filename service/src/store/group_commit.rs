@@ -1,9 +1,10 @@
-//! Writers of SQLite take turns, and those who wait for theirs share a commit: making it last takes longer than most of
-//! what is written.
+//! Group commit for SQLite. Writers take turns, and queued writers share one commit, because syncing to disk takes
+//! longer than most writes.
 //!
-//! The first to come begins a transaction, and each writer has a savepoint in it. Who is done lets the next one write, and
-//! the transaction is committed after those who waited by then. Nobody is answered before that: neither who wrote, nor who
-//! was refused for what another one had written. If the commit fails, all of it never happened.
+//! The first writer begins a transaction, and each writer gets a savepoint in it. A writer that has finished hands over
+//! to the next. The transaction commits after the writers that were queued by then. No caller gets a response before
+//! the commit, not even one that was refused because of another writer's changes. If the commit fails, all writes in
+//! the group are lost.
 
 use super::{Changes, Outage, outage};
 use crate::{Error, OrInternal};
@@ -14,40 +15,38 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::sync::{Mutex, OwnedMutexGuard, oneshot};
 
-/// How many writers share a commit at most, so that the first of them does not wait for too long.
+/// Limits how long the first writer of a group waits for the commit.
 const TOGETHER: usize = 64;
 
-// The savepoint of a writer lasts until the next one begins, so that a turn costs one exchange with SQLite.
+// A writer's savepoint is released when the next writer begins, so a turn costs one round trip to SQLite.
 const FIRST_TURN: &str = "SAVEPOINT turn";
 const NEXT_TURN: &str = "RELEASE turn; SAVEPOINT turn";
 const UNDO_TURN: &str = "ROLLBACK TO turn";
 
-/// Who writes next; cheap to clone. The lock is fair: writers have their turns in the order in which they came.
+/// The queue of writers. It's cheap to clone, and its lock is fair: writers get their turns in order of arrival.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Turns(Arc<Mutex<Option<Shared>>>);
 
-/// A transaction that writers share.
 #[derive(Debug)]
 struct Shared {
-    /// Besides this, only the writer whose turn it is holds it.
+    /// The current writer holds the only other reference.
     transaction: Arc<DatabaseTransaction>,
-    /// Those who are told what became of it.
+    /// The writers that wait for the result of the commit.
     waiting: Vec<oneshot::Sender<Kept>>,
-    /// The organizations of which there is something new to see.
+    /// The organizations whose subscribers are notified after the commit.
     changed: BTreeSet<OrganizationId>,
-    /// The last writer gave up, so its part is still to be undone. No one else may write into it: that writer may have met an
-    /// error that ended the whole transaction.
+    /// Whether the last writer aborted, so its savepoint must still be rolled back. No other writer can join then,
+    /// because the aborted writer's error might have ended the whole transaction.
     given_up: bool,
 }
 
 impl Shared {
-    /// Tells all who wait that nothing of it happened.
     fn lose(&mut self, lost: &Lost) {
         self.waiting.drain(..).for_each(|waiting| drop(waiting.send(Err(lost.clone()))));
     }
 }
 
-/// Whether what was shared is on disk; else why not.
+/// `Ok` once the shared transaction is on disk.
 type Kept = Result<(), Lost>;
 
 /// Why a shared commit failed.
@@ -78,27 +77,29 @@ impl Lost {
     }
 }
 
-/// Where the work of earlier writers is when a writer begins.
+/// The state that the changes of earlier writers must be in before a writer begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Earlier {
-    /// In the same transaction, maybe.
+    /// They can still be uncommitted in the shared transaction.
     Shared,
     Committed,
 }
 
-/// One writer's turn. Dropped before [`Turn::end`], nothing of it happened.
+/// One writer's exclusive access to the shared transaction. Dropping it before [`WriteTurn::commit`] rolls back its
+/// writes.
 #[derive(Debug)]
 pub(super) struct Turn {
     turns: Turns,
     changes: Changes,
-    /// Held until the turn is over.
+    /// The lock guard, held until the turn ends.
     shared: Option<Held>,
 }
 
 type Held = OwnedMutexGuard<Option<Shared>>;
 
 impl Turns {
-    /// Waits for a turn, and gives it with the transaction to write in. `begin` begins one.
+    /// Waits for a turn, and returns it with the transaction to write in. Awaits `begin` if there is no transaction to
+    /// join.
     pub(super) async fn next(
         &self,
         earlier: Earlier,
@@ -109,7 +110,7 @@ impl Turns {
         let apart =
             |shared: &Shared| earlier == Earlier::Committed || shared.given_up || shared.waiting.len() >= TOGETHER;
         if shared.as_ref().is_some_and(apart) {
-            // In a task of its own: this caller can be cancelled, and others wait for it.
+            // Commit in a separate task, because this caller can be cancelled while other writers wait for the result.
             shared = tokio::spawn(commit(shared, changes.clone())).await.or_internal()?;
         }
         let (transaction, shared) = if shared.is_some() {
@@ -124,15 +125,16 @@ impl Turns {
         Ok((transaction, Turn { turns: self.clone(), changes: changes.clone(), shared: Some(shared) }))
     }
 
-    /// Commits what earlier writers wrote, and keeps later ones waiting until the guard is dropped. Don't cancel it.
+    /// Commits pending writes, and blocks later writers until the returned guard is dropped. Don't cancel this future.
     pub(super) async fn pause(&self, changes: &Changes) -> impl Send + use<> {
         commit(self.0.clone().lock_owned().await, changes.clone()).await
     }
 }
 
-/// Sets a writer's savepoint in the shared transaction. In a task of its own: cancelled halfway, it would leave none.
+/// Sets a writer's savepoint in the shared transaction. Run it in a separate task, because cancelling it halfway would
+/// leave no savepoint.
 async fn join(mut held: Held) -> Result<(Arc<DatabaseTransaction>, Held), Error> {
-    let Some(shared) = &mut *held else { return Err(Error::internal("there is a transaction to share")) };
+    let Some(shared) = &mut *held else { return Err(Error::internal("no shared transaction to join")) };
     match shared.transaction.execute_unprepared(NEXT_TURN).await {
         Ok(_) => Ok((shared.transaction.clone(), held)),
         Err(error) => {
@@ -145,18 +147,19 @@ async fn join(mut held: Held) -> Result<(Arc<DatabaseTransaction>, Held), Error>
 }
 
 impl Turn {
-    /// Ends the turn with what was written, and waits until that is on disk. The writer has let go of the transaction.
+    /// Ends the turn, and waits until its writes are on disk. The writer must have dropped its reference to the
+    /// transaction.
     pub(super) async fn end(mut self, changed: BTreeSet<OrganizationId>) -> Result<(), Error> {
         let mut held = self.shared.take();
         let Some(shared) = held.as_mut().and_then(|held| held.as_mut()) else {
-            return Err(Error::internal("a turn has a transaction"));
+            return Err(Error::internal("a write turn has no transaction"));
         };
         let (tell, told) = oneshot::channel();
         shared.waiting.push(tell);
         shared.changed.extend(changed);
         if shared.waiting.len() == 1 {
             let (turns, changes) = (self.turns.0.clone(), self.changes.clone());
-            // Behind all who wait now. It goes on when the caller is cancelled.
+            // The commit queues behind the writers that are already waiting, and continues if the caller is cancelled.
             tokio::spawn(async move { drop(commit(turns.lock_owned().await, changes).await) });
         }
         drop(held);
@@ -200,14 +203,14 @@ async fn keep(transaction: Arc<DatabaseTransaction>, given_up: bool) -> Result<(
 }
 
 tokio::task_local! {
-    /// What the work in this task saw of others before it was on disk.
+    /// The pending commits whose uncommitted writes this task could have read.
     static SEEN: RefCell<Vec<oneshot::Receiver<Kept>>>;
 }
 
-/// Does what answers somebody, and waits until all that it saw is on disk. The second value says why it is not, and the
-/// answer is then worth nothing.
+/// Runs `work`, then waits until all uncommitted writes that it saw are on disk. If the second value is an error, that
+/// commit failed, and the caller must discard the first value.
 pub async fn answering<T>(work: impl Future<Output = T>) -> (T, Result<(), Error>) {
-    // Verbs are large futures, and each that holds one by value takes as much of the stack again.
+    // Box the future: operations are large, and each wrapper that holds one by value needs that much stack again.
     let work = Box::pin(work);
     let work = async {
         let answer = work.await;

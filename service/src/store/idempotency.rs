@@ -1,7 +1,7 @@
-//! What a repeated POST leads back to: `Idempotency-Key`.
+//! Idempotency keys, which make a repeated POST return the resource that the first one created.
 //!
-//! A verb that takes a key runs within [`once`], and in its transaction asks [`recall`] before it
-//! creates and tells [`remember`] what it created.
+//! An operation that accepts a key runs inside [`retry_on_conflict`]. In its transaction, it calls [`find_created`]
+//! before it creates the resource, and [`record_created`] afterwards.
 
 use super::{Tx, answering, entities::idempotency_keys};
 use crate::{Caller, Error, OrInternal, System};
@@ -11,7 +11,7 @@ use serde::Serialize;
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
-/// A key that the caller chose, and the fingerprint of what was asked for with it.
+/// A caller's idempotency key, with a fingerprint of the request body.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Idempotency {
     key: String,
@@ -19,11 +19,9 @@ pub struct Idempotency {
 }
 
 impl Idempotency {
-    /// The key for a body; `what` names the kind of thing that is created, so that one key never
-    /// leads to another kind.
+    /// Pairs a key with a body. `kind` names the type of resource to create, so that a key never returns another type.
     ///
-    /// # Errors
-    /// The key is empty or longer than 255 characters.
+    /// Fails if the key is empty or longer than 255 bytes.
     pub fn new(key: &str, what: &str, body: &impl Serialize) -> Result<Self, Error> {
         if key.is_empty() || key.len() > 255 {
             return Err(Error::field("Idempotency-Key", t!(errors.key_length)));
@@ -35,8 +33,9 @@ impl Idempotency {
 }
 
 impl Idempotency {
-    /// The key of one rendering of a form: the same content sent twice by it (a second click, a page
-    /// sent again) is one act; other content is another. `None` for a form without a key.
+    /// Derives a key from one rendering of a form and its content. Submitting the same content twice, such as by a
+    /// double click or a reload, counts once. Different content gets a different key. Returns `None` if the form has no
+    /// key.
     pub fn of_form(form: &str, what: &str, body: &impl Serialize) -> Result<Option<Self>, Error> {
         if form.is_empty() {
             return Ok(None);
@@ -45,10 +44,8 @@ impl Idempotency {
         Ok(Some(Self { key: format!("form:{fingerprint}"), fingerprint }))
     }
 
-    /// What the key created before, if it was used before: for a caller whom a verb refused to create it again.
-    ///
-    /// # Errors
-    /// As [`recall`].
+    /// Returns the id of the resource that this key created earlier, for callers whose repeated operation was refused.
+    /// Fails like [`find_created`].
     pub async fn made(&self, system: &System, caller: &Caller) -> Result<Option<Uuid>, Error> {
         recall(&system.store.read().await?, caller, Some(self)).await
     }
@@ -58,16 +55,13 @@ fn caller_id(caller: &Caller) -> Uuid {
     caller.token.as_ref().map_or(caller.member.0, |token| token.id.0)
 }
 
-/// Runs a verb that creates something, and once more where another call with the same key was ahead
-/// of it: the second run recalls what that call created, and gives its answer.
-///
-/// # Errors
-/// Those of the verb.
+/// Runs an operation that creates a resource, and retries it once if a concurrent call with the same key won. The retry
+/// finds and returns the resource that the other call created.
 pub async fn once<T, F>(key: Option<&Idempotency>, attempt: impl Fn() -> F) -> Result<T, Error>
 where
     F: Future<Output = Result<T, Error>>,
 {
-    // What the other call created has to be there for who reads it.
+    // The other call's resource must be committed, so that later reads can see it.
     let (result, kept) = answering(attempt()).await;
     kept?;
     match result {
@@ -76,10 +70,8 @@ where
     }
 }
 
-/// What the key created before, if it was used before.
-///
-/// # Errors
-/// [`Error::Conflict`] where it was used for something else.
+/// Returns the id of the resource that the key created earlier. Fails with [`Error::Conflict`] if the key was used with
+/// a different body.
 pub async fn recall(tx: &Tx, caller: &Caller, key: Option<&Idempotency>) -> Result<Option<Uuid>, Error> {
     let Some(key) = key else { return Ok(None) };
     let id = (caller.organization.0, caller_id(caller), key.key.clone());
@@ -90,10 +82,8 @@ pub async fn recall(tx: &Tx, caller: &Caller, key: Option<&Idempotency>) -> Resu
     Ok(Some(row.resource_id))
 }
 
-/// Remembers what the key created. Of two at once, the second meets the unique constraint.
-///
-/// # Errors
-/// [`Error::Conflict`] where another call with this key is ahead.
+/// Records the resource that the key created. Fails with [`Error::Conflict`] if a concurrent call recorded the key
+/// first.
 pub async fn remember(
     tx: &Tx,
     caller: &Caller,

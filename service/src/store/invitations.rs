@@ -1,4 +1,4 @@
-//! Invitations; only the hashes of their secrets.
+//! Stores invitations. Only the hashes of their secrets are stored.
 
 use super::entities::invitations;
 use super::{Tx, json};
@@ -10,7 +10,6 @@ use sea_orm::{
     ActiveModelTrait, ColumnTrait, Condition, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect, Set,
 };
 
-/// An invitation as it is kept.
 #[derive(Clone, Debug)]
 pub struct Invitation {
     pub id: InvitationId,
@@ -18,7 +17,7 @@ pub struct Invitation {
     pub email: String,
     pub roles: Vec<OrgRoleId>,
     pub teams: Vec<TeamId>,
-    /// Absent for the one that the installation's administrator sent to a first owner.
+    /// `None` if the installation's administrator invited the first owner.
     pub invited_by: Option<MemberId>,
     pub created_at: Timestamp,
     pub expires_at: Timestamp,
@@ -37,7 +36,6 @@ fn of_row(row: invitations::Model) -> Result<Invitation, Error> {
     })
 }
 
-/// Adds an invitation.
 pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), Error> {
     let row = invitations::ActiveModel {
         id: Set(invitation.id.0),
@@ -57,7 +55,7 @@ pub async fn insert(tx: &Tx, invitation: &Invitation, hash: &str) -> Result<(), 
     Ok(())
 }
 
-/// Gives an invitation a new secret; the older one opens nothing any more.
+/// Replaces an invitation's secret, which invalidates the old link.
 pub async fn renew(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
     invitations::Entity::update_many()
         .col_expr(invitations::Column::SecretHash, Expr::value(hash))
@@ -67,7 +65,7 @@ pub async fn renew(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Gives an invitation the secret of the link that is mailed to the invited person, in the place of an older one.
+/// Sets or replaces the secret of the link that is emailed to the invitee.
 pub async fn set_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Error> {
     invitations::Entity::update_many()
         .col_expr(invitations::Column::MailedHash, Expr::value(hash))
@@ -77,13 +75,13 @@ pub async fn set_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<(), Err
     Ok(())
 }
 
-/// Whether a secret of this hash was mailed to the invited person, and shown to nobody else.
+/// Returns whether the secret with this hash was emailed to the invitee, and so shown to no one else.
 pub async fn was_mailed(tx: &Tx, id: InvitationId, hash: &str) -> Result<bool, Error> {
     let query = invitations::Entity::find_by_id(id.0).filter(invitations::Column::MailedHash.eq(hash));
     Ok(query.count(&**tx).await? > 0)
 }
 
-/// The invitations of an organization that wait, the newest first.
+/// Returns an organization's pending invitations, the newest first.
 pub async fn waiting(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<Vec<Invitation>, Error> {
     let query = invitations::Entity::find()
         .filter(invitations::Column::OrganizationId.eq(organization.0))
@@ -92,10 +90,8 @@ pub async fn waiting(tx: &Tx, organization: OrganizationId, now: Timestamp) -> R
     query.all(&**tx).await?.into_iter().map(of_row).collect()
 }
 
-/// One waiting invitation, locked for a change.
-///
-/// # Errors
-/// [`Error::NotFound`] also for one that waits no longer, and for another organization's.
+/// Locks a pending invitation for an update. Fails with [`Error::NotFound`] if it's no longer pending, or belongs to
+/// another organization.
 pub async fn lock(
     tx: &Tx,
     organization: OrganizationId,
@@ -108,10 +104,7 @@ pub async fn lock(
     of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
 }
 
-/// The waiting invitation with a secret of this hash; `lock` where it will be used.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Finds a pending invitation by the hash of its secret. Set `lock` if the invitation is about to be accepted.
 pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp, lock: bool) -> Result<Invitation, Error> {
     let shown_or_mailed =
         Condition::any().add(invitations::Column::SecretHash.eq(hash)).add(invitations::Column::MailedHash.eq(hash));
@@ -122,12 +115,10 @@ pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp, lock: bool) -> Result<
     of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.invitation)))?)
 }
 
-/// Uses an invitation up.
 pub async fn accept(tx: &Tx, id: InvitationId, now: Timestamp) -> Result<(), Error> {
     end(tx, id, invitations::Column::AcceptedAt, now).await
 }
 
-/// Takes an invitation back.
 pub async fn revoke(tx: &Tx, id: InvitationId, now: Timestamp) -> Result<(), Error> {
     end(tx, id, invitations::Column::RevokedAt, now).await
 }

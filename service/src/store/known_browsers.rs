@@ -1,4 +1,4 @@
-//! The browsers in which people logged in, each under a hash of what it is known by.
+//! Stores the browsers that people have logged in with, each under a hash that identifies it.
 
 use super::{Tx, entities::known_browsers};
 use crate::Error;
@@ -8,13 +8,12 @@ use known_browsers::Column as C;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QuerySelect, QueryTrait, Set};
 
-/// Whether any browser of a login is known.
 pub async fn any(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     let query = known_browsers::Entity::find().filter(C::LoginId.eq(login.0)).limit(1);
     Ok(query.count(&**tx).await? > 0)
 }
 
-/// Notes that someone logged in with a browser, and tells whether it was known before.
+/// Records a login from a browser, and returns whether the browser was already known.
 pub async fn note(tx: &Tx, login: LoginId, mark: &str, now: Timestamp) -> Result<bool, Error> {
     let seen = known_browsers::Entity::update_many()
         .col_expr(C::LastAt, Expr::value(now))
@@ -26,13 +25,13 @@ pub async fn note(tx: &Tx, login: LoginId, mark: &str, now: Timestamp) -> Result
         return Ok(true);
     }
     let row = known_browsers::ActiveModel { login_id: Set(login.0), mark: Set(mark.to_owned()), last_at: Set(now) };
-    // Of two at once, both are new.
+    // If two logins race, both report a new browser.
     known_browsers::Entity::insert(row).on_conflict_do_nothing().exec_without_returning(&**tx).await?;
     Ok(false)
 }
 
-/// Forgets browsers that were last used before an instant, of those who logged in since. Whoever didn't keeps theirs: without
-/// any, the next login would pass for their first.
+/// Deletes browsers last used before `before`, but only for people who have logged in since. Everyone else keeps
+/// theirs, because without a known browser, their next login would look like their first.
 pub async fn forget(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     let lately = known_browsers::Entity::find().select_only().column(C::LoginId).filter(C::LastAt.gte(before));
     known_browsers::Entity::delete_many()

@@ -48,7 +48,7 @@ pub(super) fn is_leased_by(id: Uuid, attempt: u32) -> Expr {
     Expr::col("id").eq(id).and(Expr::col("attempts").eq(i64::from(attempt)))
 }
 
-/// Locks the due ones of these rows, and skips those that another process has locked.
+/// Locks the due rows among `rows`, and skips any that another process has locked.
 pub(super) async fn lock_due<E: EntityTrait>(tx: &Tx, rows: Select<E>, now: Timestamp) -> Result<Vec<E::Model>, Error> {
     Ok(rows.filter(is_due(now)).lock_with_behavior(LockType::Update, LockBehavior::SkipLocked).all(&**tx).await?)
 }
@@ -60,7 +60,7 @@ pub(super) async fn lease<E: EntityTrait>(tx: &Tx, ids: &[Uuid], until: Timestam
     Ok(())
 }
 
-/// Delays the due ones of these rows until `until`, without counting an attempt.
+/// Delays the due rows among `rows` until `until`, without counting an attempt.
 pub(super) async fn postpone<E: EntityTrait>(
     tx: &Tx,
     rows: impl IntoCondition,

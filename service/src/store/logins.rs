@@ -1,4 +1,4 @@
-//! Login identities. Email addresses are in lower case everywhere.
+//! Stores login identities. Email addresses are always in lower case.
 
 use super::Tx;
 use super::entities::{logins, members};
@@ -8,18 +8,16 @@ use governance::ids::{LoginId, MemberId, OrganizationId};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, Set};
 
-/// A login identity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Login {
     pub id: LoginId,
     pub email: String,
     pub name: String,
-    /// Empty for somebody who logs in with a provider and never chose a password.
+    /// Empty if the user logs in through an identity provider and never set a password.
     pub password_hash: String,
 }
 
 impl Login {
-    /// Whether they chose a password.
     pub fn has_password(&self) -> bool {
         !self.password_hash.is_empty()
     }
@@ -31,21 +29,16 @@ impl From<logins::Model> for Login {
     }
 }
 
-/// A login by id.
 pub async fn find(tx: &Tx, id: LoginId) -> Result<Option<Login>, Error> {
     Ok(logins::Entity::find_by_id(id.0).one(&**tx).await?.map(Login::from))
 }
 
-/// A login by its address.
 pub async fn by_email(tx: &Tx, email: &str) -> Result<Option<Login>, Error> {
     let query = logins::Entity::find().filter(logins::Column::Email.eq(email));
     Ok(query.one(&**tx).await?.map(Login::from))
 }
 
-/// Adds a login.
-///
-/// # Errors
-/// [`Error::Conflict`] where the address has one.
+/// Fails with [`Error::Conflict`] if the email address already has a login.
 pub async fn insert(tx: &Tx, login: &Login, now: Timestamp) -> Result<(), Error> {
     let row = logins::ActiveModel {
         id: Set(login.id.0),
@@ -53,14 +46,14 @@ pub async fn insert(tx: &Tx, login: &Login, now: Timestamp) -> Result<(), Error>
         name: Set(login.name.clone()),
         password_hash: Set(login.password_hash.clone()),
         created_at: Set(now),
-        // Not verified yet, and mailed about new logins.
+        // By default, the email address is unverified, and emails about new logins are on.
         ..Default::default()
     };
     row.insert(&**tx).await?;
     Ok(())
 }
 
-/// Replaces the password if it still is the one whose hash was seen; tells whether it was.
+/// Replaces the password, unless it has changed since `login` was loaded. Returns whether it was replaced.
 pub async fn set_password(tx: &Tx, login: &Login, hash: &str) -> Result<bool, Error> {
     let result = logins::Entity::update_many()
         .col_expr(logins::Column::PasswordHash, Expr::value(hash))
@@ -71,17 +64,16 @@ pub async fn set_password(tx: &Tx, login: &Login, hash: &str) -> Result<bool, Er
     Ok(result.rows_affected == 1)
 }
 
-/// What a login's holder chose, and what is known of their address.
+/// A login's email address, verification status and email preference.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Account {
     pub email: String,
-    /// Whether the holder proved that they get what is sent to the address.
+    /// Whether the user proved that they receive email at this address.
     pub verified: bool,
-    /// Whether they want an email when someone logs in with a new browser.
+    /// Whether the user wants an email when someone logs in with a new browser.
     pub mails_new_logins: bool,
 }
 
-/// A login's account.
 pub async fn account(tx: &Tx, id: LoginId) -> Result<Option<Account>, Error> {
     let row = logins::Entity::find_by_id(id.0).one(&**tx).await?;
     Ok(row.map(|row| Account {
@@ -91,7 +83,7 @@ pub async fn account(tx: &Tx, id: LoginId) -> Result<Option<Account>, Error> {
     }))
 }
 
-/// Keeps that a login's address is verified, from now on if it wasn't before.
+/// Marks a login's email address as verified. Keeps the original time if it was already verified.
 pub async fn verify(tx: &Tx, id: LoginId, now: Timestamp) -> Result<(), Error> {
     logins::Entity::update_many()
         .col_expr(logins::Column::VerifiedAt, Expr::value(now))
@@ -102,10 +94,8 @@ pub async fn verify(tx: &Tx, id: LoginId, now: Timestamp) -> Result<(), Error> {
     Ok(())
 }
 
-/// Gives a login, and its members in all organizations, another address. The organizations are locked.
-///
-/// # Errors
-/// [`Error::Conflict`] where the address has a login.
+/// Changes the email address of a login and of its members in all organizations. The caller must have locked those
+/// organizations. Fails with [`Error::Conflict`] if the address already has a login.
 pub async fn change_email(tx: &Tx, id: LoginId, email: &str, verified_at: Option<Timestamp>) -> Result<(), Error> {
     logins::Entity::update_many()
         .col_expr(logins::Column::Email, Expr::value(email))
@@ -121,7 +111,7 @@ pub async fn change_email(tx: &Tx, id: LoginId, email: &str, verified_at: Option
     Ok(())
 }
 
-/// Keeps whether a login's holder wants an email when someone logs in with a new browser.
+/// Sets whether the user gets an email when someone logs in with a new browser.
 pub async fn set_mails_new_logins(tx: &Tx, id: LoginId, wanted: bool) -> Result<(), Error> {
     logins::Entity::update_many()
         .col_expr(logins::Column::MailsNewLogins, Expr::value(wanted))
@@ -131,18 +121,14 @@ pub async fn set_mails_new_logins(tx: &Tx, id: LoginId, wanted: bool) -> Result<
     Ok(())
 }
 
-/// The login of a member.
-///
-/// # Errors
-/// [`Error::NotFound`].
 pub async fn of_member(tx: &Tx, member: MemberId) -> Result<Login, Error> {
     let member = members::Entity::find_by_id(member.0).one(&**tx).await?.ok_or(Error::NotFound(t!(errors.member)))?;
-    // Service accounts have none.
+    // Service accounts have no login.
     let login = member.login_id.ok_or(Error::NotFound(t!(errors.member)))?;
-    find(tx, LoginId(login)).await?.ok_or_else(|| Error::internal("a member without a login"))
+    find(tx, LoginId(login)).await?.ok_or_else(|| Error::internal("a member's login is missing"))
 }
 
-/// Whether a login is a member of another organization, too, active or not.
+/// Returns whether the login is also a member of another organization, active or not.
 pub async fn is_elsewhere(tx: &Tx, id: LoginId, organization: OrganizationId) -> Result<bool, Error> {
     let elsewhere = members::Entity::find()
         .filter(members::Column::LoginId.eq(id.0))
@@ -150,7 +136,8 @@ pub async fn is_elsewhere(tx: &Tx, id: LoginId, organization: OrganizationId) ->
     Ok(elsewhere.count(&**tx).await? > 0)
 }
 
-/// Every member that a login is, active or not, with their name, in the order in which their organizations are locked.
+/// Returns all of a login's memberships, active or not, with the member's name. They are sorted in the lock order of
+/// their organizations.
 pub async fn members(tx: &Tx, id: LoginId) -> Result<Vec<(OrganizationId, MemberId, String)>, Error> {
     let query = members::Entity::find().filter(members::Column::LoginId.eq(id.0));
     let rows = query.order_by_asc(members::Column::OrganizationId).all(&**tx).await?;

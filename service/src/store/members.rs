@@ -1,4 +1,4 @@
-//! Members, with the teams that they are in and the roles that they hold.
+//! Stores members, with their teams and org roles.
 
 use super::Tx;
 use super::entities::{member_roles, members, organizations, team_members};
@@ -16,7 +16,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Somebody who joins.
 #[derive(Clone, Debug)]
 pub struct Joining {
     pub id: MemberId,
@@ -26,10 +25,7 @@ pub struct Joining {
     pub email: String,
 }
 
-/// Adds a member.
-///
-/// # Errors
-/// [`Error::Conflict`] where the login or the address is a member already.
+/// Fails with [`Error::Conflict`] if the login or the email address already belongs to a member.
 pub async fn insert(tx: &Tx, joining: &Joining, now: Timestamp) -> Result<(), Error> {
     let row = members::ActiveModel {
         id: Set(joining.id.0),
@@ -47,10 +43,8 @@ pub async fn insert(tx: &Tx, joining: &Joining, now: Timestamp) -> Result<(), Er
     Ok(())
 }
 
-/// Writes the name of a member at a code host, in lower case; `None` removes it.
-///
-/// # Errors
-/// [`Error::Conflict`] where another member has it.
+/// Sets or removes a member's lower-case username at a code host. Fails with [`Error::Conflict`] if another member has
+/// that name.
 pub async fn set_name_at(tx: &Tx, id: MemberId, host: CodeHost, name: Option<&str>) -> Result<(), Error> {
     let column = match host {
         CodeHost::GitHub => members::Column::GithubName,
@@ -65,7 +59,7 @@ pub async fn set_name_at(tx: &Tx, id: MemberId, host: CodeHost, name: Option<&st
     Ok(())
 }
 
-/// Marks a member as the duplicate of another, or removes the mark. The other must be no duplicate.
+/// Marks a member as a duplicate of `primary`, or removes the mark. `primary` must not be a duplicate itself.
 pub async fn set_duplicate_of(tx: &Tx, id: MemberId, counted: Option<MemberId>) -> Result<(), Error> {
     members::Entity::update_many()
         .col_expr(members::Column::DuplicateOf, Expr::value(counted.map(|counted| counted.0)))
@@ -75,7 +69,6 @@ pub async fn set_duplicate_of(tx: &Tx, id: MemberId, counted: Option<MemberId>) 
     Ok(())
 }
 
-/// Changes name and activity.
 pub async fn update(tx: &Tx, id: MemberId, name: &str, active: bool) -> Result<(), Error> {
     members::Entity::update_many()
         .col_expr(members::Column::Name, Expr::value(name))
@@ -86,12 +79,12 @@ pub async fn update(tx: &Tx, id: MemberId, name: &str, active: bool) -> Result<(
     Ok(())
 }
 
-/// When each member of an organization joined.
+/// Returns the time at which each member joined, from the cache.
 pub async fn joined(tx: &Tx, organization: OrganizationId) -> Result<Arc<BTreeMap<MemberId, Timestamp>>, Error> {
     Ok(snapshot(tx, organization).await?.facts.joined.clone())
 }
 
-/// The members of an organization, by name.
+/// Returns an organization's members, sorted by name.
 pub async fn by_name(tx: &Tx, organization: OrganizationId) -> Result<Arc<[MemberId]>, Error> {
     Ok(snapshot(tx, organization).await?.facts.by_name.clone())
 }
@@ -110,7 +103,7 @@ pub(super) async fn read_joined(
     Ok(Arc::new(rows.into_iter().map(|(id, at)| (MemberId(id), at)).collect()))
 }
 
-/// The organizations in which a login is an active member, by name.
+/// Returns a login's active memberships, sorted by organization name.
 pub async fn memberships(tx: &Tx, login: LoginId) -> Result<Vec<Membership>, Error> {
     use organizations::{Column as O, Entity as Organizations};
     let organization = members::Entity::belongs_to(Organizations).from(members::Column::OrganizationId).to(O::Id);
@@ -134,10 +127,7 @@ pub async fn memberships(tx: &Tx, login: LoginId) -> Result<Vec<Membership>, Err
     Ok(memberships)
 }
 
-/// Puts members into a team.
-///
-/// # Errors
-/// [`Error::Conflict`] where one is in it already.
+/// Fails with [`Error::Conflict`] if one of the members is already in the team.
 pub async fn join(tx: &Tx, team: TeamId, joining: impl IntoIterator<Item = MemberId>) -> Result<(), Error> {
     for member in joining {
         let row = team_members::ActiveModel { team_id: Set(team.0), member_id: Set(member.0) };
@@ -146,7 +136,6 @@ pub async fn join(tx: &Tx, team: TeamId, joining: impl IntoIterator<Item = Membe
     Ok(())
 }
 
-/// Takes members out of a team.
 pub async fn leave(tx: &Tx, team: TeamId, leaving: impl IntoIterator<Item = MemberId>) -> Result<(), Error> {
     for member in leaving {
         team_members::Entity::delete_by_id((team.0, member.0)).exec(&**tx).await?;
@@ -154,10 +143,7 @@ pub async fn leave(tx: &Tx, team: TeamId, leaving: impl IntoIterator<Item = Memb
     Ok(())
 }
 
-/// Gives a member roles.
-///
-/// # Errors
-/// [`Error::Conflict`] where the member holds one already.
+/// Fails with [`Error::Conflict`] if the member already has one of the roles.
 pub async fn grant(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = OrgRoleId>) -> Result<(), Error> {
     for role in roles {
         let row = member_roles::ActiveModel { member_id: Set(member.0), role_id: Set(role.0) };
@@ -166,7 +152,6 @@ pub async fn grant(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = Or
     Ok(())
 }
 
-/// Takes roles from a member.
 pub async fn take(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = OrgRoleId>) -> Result<(), Error> {
     for role in roles {
         member_roles::Entity::delete_by_id((member.0, role.0)).exec(&**tx).await?;
@@ -174,7 +159,7 @@ pub async fn take(tx: &Tx, member: MemberId, roles: impl IntoIterator<Item = Org
     Ok(())
 }
 
-/// Gives a member the teams and org roles of another state, and takes those that aren't in it.
+/// Applies the differences in teams and org roles between `before` and `after`.
 pub async fn settle(tx: &Tx, before: &Member, after: &Member) -> Result<(), Error> {
     take(tx, before.id, before.roles.difference(&after.roles).copied()).await?;
     grant(tx, before.id, after.roles.difference(&before.roles).copied()).await?;

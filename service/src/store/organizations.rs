@@ -1,4 +1,4 @@
-//! Organizations and their settings.
+//! Stores organizations and their settings.
 
 use super::entities::organizations;
 use super::facts::snapshot;
@@ -16,24 +16,20 @@ use sea_orm::{
     QueryTrait, Select, Set,
 };
 
-/// Whether there is any.
 pub async fn any(tx: &Tx) -> Result<bool, Error> {
     Ok(organizations::Entity::find().limit(1).count(&**tx).await? > 0)
 }
 
-/// All of them.
 pub async fn all(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
     let ids = organizations::Entity::find().select_only().column(organizations::Column::Id);
     let ids: Vec<uuid::Uuid> = ids.order_by_asc(organizations::Column::Id).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(OrganizationId).collect())
 }
 
-/// Whether a slug is taken.
 pub async fn slug_is_taken(tx: &Tx, slug: &str) -> Result<bool, Error> {
     Ok(organizations::Entity::find().filter(organizations::Column::Slug.eq(slug)).count(&**tx).await? > 0)
 }
 
-/// The organization that a text names, by slug or id.
 pub async fn named(tx: &Tx, text: &str) -> Result<Option<OrganizationId>, Error> {
     use organizations::Column as C;
     let which = match text.parse::<uuid::Uuid>() {
@@ -44,10 +40,7 @@ pub async fn named(tx: &Tx, text: &str) -> Result<Option<OrganizationId>, Error>
     Ok(id.into_tuple::<uuid::Uuid>().one(&**tx).await?.map(OrganizationId))
 }
 
-/// Adds an organization with nobody and nothing in it.
-///
-/// # Errors
-/// [`Error::Conflict`] where the slug is taken.
+/// Inserts an empty organization. Fails with [`Error::Conflict`] if the slug is taken.
 pub async fn insert(
     tx: &Tx,
     id: OrganizationId,
@@ -84,27 +77,18 @@ pub async fn insert(
     Ok(())
 }
 
-/// The sequence of an organization's newest event.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns the sequence number of an organization's newest event.
 pub async fn event_sequence(tx: &Tx, id: OrganizationId) -> Result<i64, Error> {
     Ok(snapshot(tx, id).await?.row.event_sequence)
 }
 
-/// An organization by its id, slug and name.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns an organization's id, slug and name.
 pub async fn reference(tx: &Tx, id: OrganizationId) -> Result<OrganizationRef, Error> {
     let row = snapshot(tx, id).await?.row;
     Ok(OrganizationRef { id, slug: row.slug.clone(), name: row.name.clone() })
 }
 
-/// All that is set of an organization.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Returns an organization with its settings.
 pub async fn show(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, Error> {
     let row = snapshot(tx, id).await?.row;
     Ok(OrganizationView {
@@ -119,7 +103,6 @@ pub async fn show(tx: &Tx, id: OrganizationId) -> Result<OrganizationView, Error
     })
 }
 
-/// Changes name and settings.
 pub async fn update(tx: &Tx, id: OrganizationId, name: &str, settings: &Settings) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::Name, Expr::value(name))
@@ -133,15 +116,10 @@ pub async fn update(tx: &Tx, id: OrganizationId, name: &str, settings: &Settings
     Ok(())
 }
 
-/// Whether members need a second factor.
-///
-/// # Errors
-/// [`Error::NotFound`].
 pub async fn requires_second_factor(tx: &Tx, id: OrganizationId) -> Result<bool, Error> {
     Ok(snapshot(tx, id).await?.row.second_factor_required)
 }
 
-/// Changes whether members need a second factor.
 pub async fn require_second_factor(tx: &Tx, id: OrganizationId, required: bool) -> Result<(), Error> {
     organizations::Entity::update_many()
         .col_expr(organizations::Column::SecondFactorRequired, Expr::value(required))
@@ -151,7 +129,6 @@ pub async fn require_second_factor(tx: &Tx, id: OrganizationId, required: bool) 
     Ok(())
 }
 
-/// Changes the limits of break-glass.
 pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<(), Error> {
     use organizations::Column as C;
     organizations::Entity::update_many()
@@ -168,17 +145,13 @@ pub async fn set_limits(tx: &Tx, id: OrganizationId, limits: &Limits) -> Result<
     Ok(())
 }
 
-/// Locks an organization, so that what the directory's verbs and the events change of it stays as
-/// it is read from now on until the transaction ends.
-///
-/// # Errors
-/// [`Error::NotFound`].
+/// Locks an organization's row until the transaction ends, so that no other writer can change its directory or record
+/// events.
 pub async fn lock(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
     static QUERY: Prepared = Prepared::new(|| select_one().lock(LockType::NoKeyUpdate).into_query());
     QUERY.one(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))
 }
 
-/// An organization's row.
 pub(super) async fn row(tx: &Tx, id: OrganizationId) -> Result<organizations::Model, Error> {
     static QUERY: Prepared = Prepared::new(|| select_one().into_query());
     QUERY.one(tx, [id.0.into()]).await?.ok_or(Error::NotFound(t!(errors.organization)))

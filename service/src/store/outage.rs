@@ -1,4 +1,4 @@
-//! When the database can't do its work for now: it is away, busy, or its disk is full.
+//! Detects temporary database outages: the database is unreachable or busy, or its disk is full.
 
 use super::entities::web_sessions;
 use super::{Store, code};
@@ -10,23 +10,23 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use thiserror::Error;
 use uuid::Uuid;
 
-/// Why the database can't do its work for now. It heals by itself. Nothing of the call that met it was saved, unless the
-/// connection broke just as it was.
+/// The reason why the database is temporarily unavailable. Nothing from the failed call was saved, unless the
+/// connection broke during the commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum Outage {
-    /// It can't be reached, or the connection broke.
+    /// The database can't be reached, or the connection broke.
     #[error("{}", t!(database.unreachable))]
     Away,
-    /// Others kept it locked for too long.
+    /// Other transactions held a lock for too long.
     #[error("{}", t!(database.busy))]
     Busy,
-    /// It has no room for anything new.
+    /// The database's disk is full.
     #[error("{}", t!(database.full))]
     Full,
 }
 
 impl Outage {
-    /// After how many seconds it is worth trying again.
+    /// Returns the number of seconds to wait before retrying.
     pub const fn retry_after(self) -> u64 {
         match self {
             Self::Away | Self::Busy => 3,
@@ -34,7 +34,7 @@ impl Outage {
         }
     }
 
-    /// The outage that an error tells of, if it is one.
+    /// Returns `None` if the error isn't caused by an outage.
     pub(super) fn of(error: &DbErr) -> Option<Self> {
         let cause = match error {
             DbErr::ConnectionAcquire(ConnAcquireErr::Timeout | ConnAcquireErr::ConnectionClosed) => {
@@ -56,46 +56,47 @@ impl Outage {
         }
     }
 
-    /// By the database's own code: five characters are PostgreSQL's, a number is SQLite's.
+    /// Classifies a database error code. PostgreSQL's codes have five characters, and SQLite's are numbers.
     fn of_code(code: &str) -> Option<Self> {
         if code.len() == 5 {
             return match code {
                 "53100" => Some(Self::Full),
                 "55P03" => Some(Self::Busy),
-                // A standby that has not taken over yet, and a disk that fails.
+                // 25006 is a standby that hasn't been promoted yet, and 58030 is an I/O error.
                 "25006" | "58030" => Some(Self::Away),
                 _ if code.starts_with("08") || code.starts_with("53") || code.starts_with("57P0") => Some(Self::Away),
                 _ => None,
             };
         }
-        /// `SQLITE_IOERR_SHMSIZE`: no room for the index of the log.
+        /// SQLite's error code for having no space to grow the index of the write-ahead log.
         const NO_ROOM_FOR_INDEX: u32 = 4874;
         let code: u32 = code.parse().ok()?;
-        // The lower byte is the kind, the rest a detail.
+        // The low byte is the primary result code, and the rest is the extended code.
         match code & 0xff {
             5 | 6 => Some(Self::Busy),
             13 => Some(Self::Full),
             10 if code == NO_ROOM_FOR_INDEX => Some(Self::Full),
-            // Reading or writing failed, it is read-only, or its file can't be opened.
+            // The database is read-only, I/O failed, or the file can't be opened.
             8 | 10 | 14 => Some(Self::Away),
             _ => None,
         }
     }
 }
 
-/// Whether a full disk was met since there was room the last time. It belongs to the process and not to a store,
-/// because an error doesn't know its store; [`Store::has_room`] looks for itself.
+/// Whether a disk-full error occurred since the last successful check by [`Store::has_room`]. The flag is global,
+/// because an error doesn't know its store.
 static FULL: AtomicBool = AtomicBool::new(false);
 
-/// The outage that ended a transaction of SQLite before this error: the transaction is gone with its savepoint, and only a
-/// full or a failing disk does that. It was met by another writer within the same transaction.
+/// Infers an earlier outage from an error that says SQLite's transaction or savepoint is gone. Only a full or failing
+/// disk causes that, and another writer in the same transaction got the original error.
 pub(super) fn before(error: &DbErr) -> Option<Outage> {
     let says = |words: &str| error.to_string().contains(words);
     let gone = code(error).as_deref() == Some("1") && (says("no such savepoint") || says("no transaction is active"));
     gone.then(|| if FULL.load(Ordering::Relaxed) { Outage::Full } else { Outage::Away })
 }
 
-/// Does something that changes nothing, and once more if its connection had just broken: the pool then gives another one.
+/// Runs a query without side effects, and retries it once if its connection broke. The pool then provides another
+/// connection.
 pub(super) async fn again_if_broken<T, F>(attempt: impl Fn() -> F) -> Result<T, DbErr>
 where
     F: Future<Output = Result<T, DbErr>>,
@@ -106,24 +107,21 @@ where
     }
 }
 
-/// The error that callers are given, and a line in the log that says what the database said.
+/// Logs the database's error, records a full disk, and returns the error for the caller.
 pub(super) fn met(outage: Outage, cause: &DbErr) -> Error {
-    tracing::warn!(%cause, ?outage, "the database can't do its work for now");
+    tracing::warn!(%cause, ?outage, "the database is temporarily unavailable");
     if outage == Outage::Full {
         FULL.store(true, Ordering::Relaxed);
     }
     Error::Unavailable(outage)
 }
 
-/// What is written to see whether there is room.
+/// The size of the test row that checks for free disk space.
 const SAMPLE: usize = 512 * 1024;
 
 impl Store {
-    /// Whether there is room for something new. It costs nothing until a full disk is met; from then on each call writes
-    /// and removes a sample, until that works again.
-    ///
-    /// # Errors
-    /// The database is out of order in another way.
+    /// Returns whether the database has free disk space. The check is free until a disk-full error occurs. After that,
+    /// each call writes and deletes a test row, until that succeeds.
     pub async fn has_room(&self) -> Result<bool, Error> {
         if !FULL.load(Ordering::Relaxed) {
             return Ok(true);
@@ -141,11 +139,11 @@ impl Store {
     async fn write_sample(&self) -> Result<(), Error> {
         let tx = self.write_apart().await?;
         let id = format!("sample-{}", Uuid::now_v7());
-        // A browser session that nobody has, and that is over.
+        // The test row is an expired browser session without a login.
         let sample = web_sessions::ActiveModel {
             id: Set(id.clone()),
             login_id: Set(None),
-            // PostgreSQL compresses what repeats itself.
+            // Use random bytes, because PostgreSQL compresses repetitive data.
             data: Set(rand::random_iter().take(SAMPLE).collect()),
             created_at: Set(DateTime::UNIX_EPOCH),
             expires_at: Set(DateTime::UNIX_EPOCH),

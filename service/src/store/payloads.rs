@@ -1,4 +1,4 @@
-//! Payloads by their size.
+//! Queries that select request payloads by size.
 
 use super::entities::{payloads, requests};
 use super::{Tx, json};
@@ -9,7 +9,7 @@ use sea_orm::sea_query::{Expr, ExprTrait, Func};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
-/// Whether the payload of a request, or of the one that it follows, takes at least so many bytes.
+/// Returns whether the payload of a request, or of the request that it resubmits, has at least `min_bytes`.
 pub async fn any_large(tx: &Tx, organization: OrganizationId, id: RequestId, least: i64) -> Result<bool, Error> {
     let both: Option<(Uuid, Option<Uuid>)> = requests::Entity::find_by_id(id.0)
         .select_only()
@@ -31,13 +31,13 @@ pub async fn any_large(tx: &Tx, organization: OrganizationId, id: RequestId, lea
     Ok(large.is_some())
 }
 
-/// The payload of a request, if it has one that takes fewer bytes than this.
+/// Returns a request's payload if it has one that is smaller than `limit_bytes`.
 pub async fn small(tx: &Tx, id: RequestId, most: i64) -> Result<Option<Payload>, Error> {
     let row = payloads::Entity::find_by_id(id.0).filter(size().lt(most)).one(&**tx).await?;
     row.map(|row| json::read(&row.payload)).transpose()
 }
 
-/// How many bytes a payload takes, with what stood before it.
+/// The SQL expression for a stored payload's size, including the earlier version that it's compared with.
 fn size() -> Expr {
     Expr::expr(Func::cust("octet_length").arg(Expr::col(payloads::Column::Payload)))
 }

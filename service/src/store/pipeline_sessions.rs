@@ -1,5 +1,5 @@
-//! The secrets that jobs got for their ID tokens; only hashes. Each lasts at least as long as its ID token, so that none is
-//! taken twice.
+//! Stores the hashes of the secrets that CI jobs get in exchange for their ID tokens. Each row lasts at least as long
+//! as its ID token, so that no ID token can be exchanged twice.
 
 use super::entities::pipeline_sessions;
 use super::{Tx, json};
@@ -9,22 +9,19 @@ use governance::ids::{OrganizationId, TokenId};
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 use uuid::Uuid;
 
-/// A secret of a token for one job.
+/// A short-lived secret that lets one CI job use an API token.
 #[derive(Clone, Debug)]
 pub struct PipelineSession {
     pub organization: OrganizationId,
     pub token: TokenId,
     pub secret_hash: String,
     pub id_token_hash: String,
-    /// The names by which the member who started the job is known.
+    /// The names that identify the member who started the job.
     pub started_by: Vec<String>,
     pub expires_at: Timestamp,
 }
 
-/// Adds one, and removes those that have expired.
-///
-/// # Errors
-/// [`Error::Conflict`] where the ID token was taken before.
+/// Inserts a session, and deletes expired ones. Fails with [`Error::Conflict`] if the ID token was already exchanged.
 pub async fn insert(tx: &Tx, session: &PipelineSession, now: Timestamp) -> Result<(), Error> {
     use pipeline_sessions::{ActiveModel, Column, Entity};
     Entity::delete_many().filter(Column::ExpiresAt.lte(now)).exec(&**tx).await?;
@@ -41,14 +38,14 @@ pub async fn insert(tx: &Tx, session: &PipelineSession, now: Timestamp) -> Resul
     Ok(())
 }
 
-/// Whether an ID token was taken before.
 pub async fn is_taken(tx: &Tx, id_token_hash: &str) -> Result<bool, Error> {
     use pipeline_sessions::{Column, Entity};
     let found = Entity::find().filter(Column::IdTokenHash.eq(id_token_hash)).one(&**tx).await?;
     Ok(found.is_some())
 }
 
-/// The token that a secret of this hash opens, and who started the job.
+/// Finds an unexpired session by the hash of its secret. Returns its API token and the names of the member who started
+/// the job.
 pub(super) async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<(TokenId, Vec<String>)>, Error> {
     use pipeline_sessions::{Column, Entity};
     let query = Entity::find().filter(Column::SecretHash.eq(hash)).filter(Column::ExpiresAt.gt(now));

@@ -1,4 +1,4 @@
-//! Policies, their versions and bindings.
+//! Stores policies, their versions and their bindings.
 
 use super::entities::{bindings, payloads, policies, policy_versions, requests};
 use super::{CHUNK, Tx, json};
@@ -26,7 +26,7 @@ pub struct Stored {
     pub current: Version,
 }
 
-/// One saved version.
+/// One saved version of a policy.
 #[derive(Clone, Debug)]
 pub struct Version {
     pub version: u32,
@@ -35,8 +35,7 @@ pub struct Version {
     pub saved_at: Timestamp,
 }
 
-/// The policies of an organization by name: the live ones or the archived ones. Two queries, however
-/// many there are.
+/// Returns an organization's active or archived policies, sorted by name. Uses two queries for any number of policies.
 pub async fn list(tx: &Tx, organization: OrganizationId, archived: bool) -> Result<Vec<Stored>, Error> {
     let ended = policies::Column::ArchivedAt;
     let wanted = policies::Entity::find()
@@ -53,10 +52,6 @@ pub async fn list(tx: &Tx, organization: OrganizationId, archived: bool) -> Resu
         .collect()
 }
 
-/// One policy.
-///
-/// # Errors
-/// [`Error::NotFound`] also for another organization's.
 pub async fn find(tx: &Tx, organization: OrganizationId, id: TemplateId) -> Result<Stored, Error> {
     let query = policies::Entity::find_by_id(id.0).filter(policies::Column::OrganizationId.eq(organization.0));
     with_version(tx, query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.policy)))?).await
@@ -80,7 +75,7 @@ fn lacks(row: &policies::Model) -> Error {
     Error::internal(format!("policy {} lacks version {}", row.id, row.version))
 }
 
-/// Versions of a policy, the newest first: at most `limit`, and older than `before` where that is given.
+/// Returns up to `limit` versions of a policy, the newest first. With `before`, returns only older versions.
 pub async fn versions(tx: &Tx, id: TemplateId, before: Option<u32>, limit: u64) -> Result<Vec<Version>, Error> {
     let rows = policy_versions::Entity::find()
         .filter(policy_versions::Column::PolicyId.eq(id.0))
@@ -90,10 +85,6 @@ pub async fn versions(tx: &Tx, id: TemplateId, before: Option<u32>, limit: u64) 
     rows.all(&**tx).await?.into_iter().map(version_of).collect()
 }
 
-/// One version of a policy.
-///
-/// # Errors
-/// [`Error::NotFound`].
 pub async fn version(tx: &Tx, id: TemplateId, number: u32) -> Result<Version, Error> {
     let missing = || Error::NotFound(t!(errors.version));
     let key = (id.0, i32::try_from(number).map_err(|_| missing())?);
@@ -109,10 +100,7 @@ fn version_of(row: policy_versions::Model) -> Result<Version, Error> {
     })
 }
 
-/// Adds a policy in version 1.
-///
-/// # Errors
-/// [`Error::Conflict`] where a live policy bears the name.
+/// Inserts a policy with its first version. Fails with [`Error::Conflict`] if an active policy has the same name.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -133,10 +121,8 @@ pub async fn insert(
     insert_version(tx, id, 1, template, by, now).await
 }
 
-/// Adds a version, which becomes the current one.
-///
-/// # Errors
-/// [`Error::Conflict`] where another live policy bears the name.
+/// Adds a version and makes it the current one. Fails with [`Error::Conflict`] if another active policy has the same
+/// name.
 pub async fn save(
     tx: &Tx,
     id: TemplateId,
@@ -154,7 +140,7 @@ pub async fn save(
     insert_version(tx, id, version, template, by, now).await
 }
 
-/// Archives a policy and ends its bindings.
+/// Archives a policy and deletes its bindings.
 pub async fn archive(tx: &Tx, id: TemplateId, now: Timestamp) -> Result<(), Error> {
     bindings::Entity::delete_many().filter(bindings::Column::PolicyId.eq(id.0)).exec(&**tx).await?;
     policies::Entity::update_many()
@@ -184,7 +170,7 @@ async fn insert_version(
     Ok(())
 }
 
-/// The bindings of an organization, the oldest first.
+/// Returns an organization's bindings, the oldest first.
 pub async fn bindings(tx: &Tx, organization: OrganizationId) -> Result<Vec<Binding>, Error> {
     let rows = bindings::Entity::find()
         .filter(bindings::Column::OrganizationId.eq(organization.0))
@@ -192,7 +178,7 @@ pub async fn bindings(tx: &Tx, organization: OrganizationId) -> Result<Vec<Bindi
     rows.all(&**tx).await?.iter().map(binding_of).collect()
 }
 
-/// Those of them that were made by an instant.
+/// Returns the bindings that were created at or before `at`, the oldest first.
 pub async fn bindings_made_by(tx: &Tx, organization: OrganizationId, at: Timestamp) -> Result<Vec<Binding>, Error> {
     let rows = bindings::Entity::find()
         .filter(bindings::Column::OrganizationId.eq(organization.0))
@@ -201,10 +187,7 @@ pub async fn bindings_made_by(tx: &Tx, organization: OrganizationId, at: Timesta
     rows.all(&**tx).await?.iter().map(binding_of).collect()
 }
 
-/// Attaches a template to a place.
-///
-/// # Errors
-/// [`Error::Conflict`] where it is bound there already.
+/// Inserts a binding. Fails with [`Error::Conflict`] if the policy is already bound to that resource.
 pub async fn bind(tx: &Tx, organization: OrganizationId, binding: &Binding, now: Timestamp) -> Result<(), Error> {
     let resource = resource(&binding.place);
     let key = resource.map_or_else(|| organization.to_string(), |id| id.to_string());
@@ -232,13 +215,12 @@ pub async fn set_mode(tx: &Tx, id: BindingId, mode: Mode) -> Result<(), Error> {
     Ok(())
 }
 
-/// Detaches a template.
 pub async fn unbind(tx: &Tx, id: BindingId) -> Result<(), Error> {
     bindings::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
 }
 
-/// Ends every binding at these resources.
+/// Deletes all bindings to these resources.
 pub async fn unbind_all(tx: &Tx, resources: impl IntoIterator<Item = Uuid>) -> Result<(), Error> {
     bindings::Entity::delete_many().filter(bindings::Column::ResourceId.is_in(resources)).exec(&**tx).await?;
     Ok(())
@@ -251,7 +233,7 @@ fn binding_of(row: &bindings::Model) -> Result<Binding, Error> {
         "project" => Place::Project(ProjectId(id()?)),
         "cluster" => Place::Cluster(ClusterId(id()?)),
         "environment" => Place::Environment(EnvironmentId(id()?)),
-        other => return Err(Error::internal(format!("unknown level {other}"))),
+        other => return Err(Error::internal(format!("unknown binding level {other}"))),
     };
     Ok(Binding { id: BindingId(row.id), policy: TemplateId(row.policy_id), place, mode: json::word(&row.mode)? })
 }
@@ -265,7 +247,7 @@ fn resource(place: &Place) -> Option<Uuid> {
     }
 }
 
-/// The changes of policies that these requests ask for. Those that ask for anything else are left out.
+/// Returns the policy changes that these requests propose. Skips requests for other actions.
 pub async fn asked_changes(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,
@@ -281,7 +263,7 @@ pub async fn asked_changes(
         let asked = payloads::Entity::find().filter(payloads::Column::RequestId.in_subquery(asking.into_query()));
         for row in asked.all(&**tx).await? {
             let Payload::Json { json, .. } = json::read(&row.payload)? else { continue };
-            // An earlier release may have written it in a form that is not known any more.
+            // Skip payloads that an earlier release wrote in a format that is no longer supported.
             if let Ok(set) = json.read() {
                 found.push((RequestId(row.request_id), set));
             }

@@ -1,4 +1,4 @@
-//! Queries that nearly every call sends. Building their SQL takes longer than running it, so it's built once.
+//! Caches the SQL of queries that nearly every call runs, because building it takes longer than running it.
 
 use super::Tx;
 use crate::Error;
@@ -6,14 +6,15 @@ use sea_orm::sea_query::{Expr, PostgresQueryBuilder, SelectStatement, SqliteQuer
 use sea_orm::{ConnectionTrait, DatabaseBackend, FromQueryResult, QueryResult, Statement, Value};
 use std::sync::OnceLock;
 
-/// A query for a `static`. What differs between calls is a [`parameter`]. All other values become part of the SQL.
+/// A query with cached SQL, for use in a `static`. Use [`parameter`] for values that differ between calls. All other
+/// values are inlined in the SQL.
 pub(super) struct Prepared {
     build: fn() -> SelectStatement,
     sqlite: OnceLock<String>,
     postgres: OnceLock<String>,
 }
 
-/// Stands for a value of the call. The first is 1.
+/// Returns the placeholder for a bound value. Numbers start at 1.
 pub(super) fn parameter(number: u8) -> Expr {
     Expr::cust(format!("${number}"))
 }
@@ -23,12 +24,10 @@ impl Prepared {
         Self { build, sqlite: OnceLock::new(), postgres: OnceLock::new() }
     }
 
-    /// The first row, if there is one.
     pub(super) async fn row<const N: usize>(&self, tx: &Tx, values: [Value; N]) -> Result<Option<QueryResult>, Error> {
         Ok(tx.query_one_raw(self.statement(tx, values)).await?)
     }
 
-    /// The first row as a model.
     pub(super) async fn one<M: FromQueryResult, const N: usize>(
         &self,
         tx: &Tx,

@@ -1,4 +1,4 @@
-//! Accounts of providers, the logins that they belong to, and what organizations chose for them.
+//! Stores the identity provider accounts that are linked to logins, and each organization's single sign-on rules.
 
 use super::entities::{members, provider_links, sign_on_rules};
 use super::{Tx, json};
@@ -11,16 +11,16 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrde
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// An account of a provider that belongs to a login.
+/// An identity provider account that is linked to a login.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
     pub issuer: String,
-    /// What the provider calls the account. It never gives it to another one.
+    /// The provider's id for the account, which it never reuses.
     pub subject: String,
     pub login: LoginId,
-    /// The last address that the provider verified. Empty if it never verified one.
+    /// The last email address that the provider verified. Empty if it never verified one.
     pub email: String,
-    /// The groups at that time; `None` where the provider sends none.
+    /// The account's groups at its last login, or `None` if the provider doesn't send groups.
     pub groups: Option<BTreeSet<String>>,
     pub linked_at: Timestamp,
     pub used_at: Timestamp,
@@ -38,13 +38,12 @@ fn of_row(row: provider_links::Model) -> Result<Link, Error> {
     })
 }
 
-/// The link of an account.
 pub async fn by_subject(tx: &Tx, issuer: &str, subject: &str) -> Result<Option<Link>, Error> {
     let query = provider_links::Entity::find_by_id((issuer.to_owned(), subject.to_owned()));
     query.one(&**tx).await?.map(of_row).transpose()
 }
 
-/// Returns the members of an organization who last logged in with one of these addresses, at any provider.
+/// Returns the members of an organization who last logged in with one of these email addresses, at any provider.
 pub async fn members_with(
     tx: &Tx,
     organization: OrganizationId,
@@ -58,16 +57,13 @@ pub async fn members_with(
     Ok(query.all(&**tx).await?.into_iter().map(|row| MemberId(row.id)).collect())
 }
 
-/// The accounts that belong to a login.
+/// Returns a login's linked accounts, sorted by issuer.
 pub async fn of_login(tx: &Tx, login: LoginId) -> Result<Vec<Link>, Error> {
     let query = provider_links::Entity::find().filter(provider_links::Column::LoginId.eq(login.0));
     query.order_by_asc(provider_links::Column::Issuer).all(&**tx).await?.into_iter().map(of_row).collect()
 }
 
-/// Adds a link.
-///
-/// # Errors
-/// [`Error::Conflict`] where the account belongs to a login already, or the login has another account there.
+/// Fails with [`Error::Conflict`] if the account is already linked, or the login has another account at that provider.
 pub async fn link(tx: &Tx, link: &Link) -> Result<(), Error> {
     let row = provider_links::ActiveModel {
         issuer: Set(link.issuer.clone()),
@@ -82,19 +78,18 @@ pub async fn link(tx: &Tx, link: &Link) -> Result<(), Error> {
     Ok(())
 }
 
-/// Removes the links of a login; tells whether there were any.
+/// Removes all linked accounts of a login, and returns whether it had any.
 pub async fn unlink(tx: &Tx, login: LoginId) -> Result<bool, Error> {
     let theirs = provider_links::Entity::delete_many().filter(provider_links::Column::LoginId.eq(login.0));
     Ok(theirs.exec(&**tx).await?.rows_affected > 0)
 }
 
-/// Removes the link of one account.
 pub async fn delete(tx: &Tx, link: &Link) -> Result<(), Error> {
     provider_links::Entity::delete_by_id((link.issuer.clone(), link.subject.clone())).exec(&**tx).await?;
     Ok(())
 }
 
-/// Notes what the provider said the last time.
+/// Stores the email address, groups and time of the account's latest login.
 pub async fn used(tx: &Tx, link: &Link) -> Result<(), Error> {
     use provider_links::Column as C;
     let groups = link.groups.as_ref().map(json::write).transpose()?;
@@ -109,7 +104,7 @@ pub async fn used(tx: &Tx, link: &Link) -> Result<(), Error> {
     Ok(())
 }
 
-/// The members of an organization who have linked accounts, with these.
+/// Returns the linked accounts of an organization's members, the oldest link first.
 pub async fn of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec<(MemberId, Link)>, Error> {
     let people = members::Entity::find().filter(members::Column::OrganizationId.eq(organization.0));
     let logins = people.clone().select_only().column(members::Column::LoginId).into_query();
@@ -124,7 +119,7 @@ pub async fn of_members(tx: &Tx, organization: OrganizationId) -> Result<Vec<(Me
     theirs.map(|(member, row)| Ok((member, of_row(row)?))).collect()
 }
 
-/// The member that a login is in an organization, active or not.
+/// Returns a login's member in an organization, active or not.
 pub async fn member(tx: &Tx, organization: OrganizationId, login: LoginId) -> Result<Option<MemberId>, Error> {
     let query = members::Entity::find()
         .filter(members::Column::OrganizationId.eq(organization.0))
@@ -132,19 +127,18 @@ pub async fn member(tx: &Tx, organization: OrganizationId, login: LoginId) -> Re
     Ok(query.one(&**tx).await?.map(|row| MemberId(row.id)))
 }
 
-/// What an organization chose.
+/// Returns an organization's single sign-on rules, or the defaults if it has none.
 pub async fn rules(tx: &Tx, organization: OrganizationId) -> Result<SignOnRules, Error> {
     let row = sign_on_rules::Entity::find_by_id(organization.0).one(&**tx).await?;
     row.map_or_else(|| Ok(SignOnRules::default()), |row| json::read(&row.rules))
 }
 
-/// The organizations that chose something, in the order of their ids.
+/// Returns the organizations that have stored single sign-on rules, sorted by id.
 pub async fn organizations_with_rules(tx: &Tx) -> Result<Vec<OrganizationId>, Error> {
     let query = sign_on_rules::Entity::find().order_by_asc(sign_on_rules::Column::OrganizationId);
     Ok(query.all(&**tx).await?.into_iter().map(|row| OrganizationId(row.organization_id)).collect())
 }
 
-/// Keeps what an organization chose.
 pub async fn set_rules(tx: &Tx, organization: OrganizationId, rules: &SignOnRules) -> Result<(), Error> {
     let row = sign_on_rules::ActiveModel { organization_id: Set(organization.0), rules: Set(json::write(rules)?) };
     let replace = OnConflict::column(sign_on_rules::Column::OrganizationId)

@@ -1,5 +1,5 @@
-//! Everything that an event causes. It's all written in the event's transaction, so nothing is lost, and nothing is sent for a
-//! change that is rolled back.
+//! Triggers the side effects of events. They are written in the event's transaction, so nothing is lost, and nothing is
+//! sent for a change that is rolled back.
 //!
 //! | cause | reaction | sent by |
 //! |---|---|---|

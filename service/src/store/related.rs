@@ -1,4 +1,5 @@
-//! What belongs to requests besides their rows, read in one statement. A statement costs more than the lookups in it.
+//! Loads the data that other tables hold about requests. Uses one statement, because a round trip costs more than the
+//! joins.
 
 use super::entities::{executions, payloads, requests, reviews};
 use super::prepared::{Prepared, parameter};
@@ -12,25 +13,25 @@ use sea_orm::{ColumnTrait, ConnectionTrait, ExprTrait, QueryResult};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// The parts of a request that its row doesn't hold.
+/// The parts of a request that aren't stored in its row.
 #[derive(Debug, Default)]
 pub(super) struct Related {
-    /// The first one first.
+    /// The reviews, the oldest first.
     pub reviews: Vec<Review>,
-    /// The newest request that supersedes it, by id and number.
+    /// The id and number of the newest request that supersedes this one.
     pub superseded_by: Option<(RequestId, u64)>,
 }
 
-/// What is stored beside a request.
+/// A summary of a request's payload and execution.
 #[derive(Clone, Debug, Default)]
 pub struct Attached {
-    /// Of its payload, if it has one.
+    /// The media type of the payload, if the request has one.
     pub media_type: Option<String>,
-    /// False only if the request has no execution. It can stay true after one is withdrawn.
+    /// `false` only if the request has no execution. The flag can stay `true` after an execution is withdrawn.
     pub execution: bool,
 }
 
-/// What belongs to each of these requests.
+/// Loads the relations of these requests, by request id.
 pub(super) async fn of_many(
     tx: &Tx,
     rows: &[requests::Model],
@@ -43,7 +44,7 @@ pub(super) async fn of_many(
     gather(&tx.query_all(&select(ids, Expr::value(now))).await?)
 }
 
-/// What belongs to one request, and what is attached to it.
+/// Loads the relations and attachments of one request.
 pub(super) async fn of_one(tx: &Tx, row: &requests::Model, now: Timestamp) -> Result<(Related, Attached), Error> {
     static QUERY: Prepared = Prepared::new(|| {
         select(requests::Column::Id.into_expr().eq(parameter(1)), parameter(2))
@@ -60,7 +61,7 @@ pub(super) async fn of_one(tx: &Tx, row: &requests::Model, now: Timestamp) -> Re
     Ok((gather(&found)?.remove(&row.id).unwrap_or_default(), attached))
 }
 
-/// A row for each review of some requests, and one for a request that has none.
+/// Builds a query with one row per review of the matching requests, and one row for a request without reviews.
 fn select(which: Expr, now: Expr) -> SelectStatement {
     use reviews::Column as C;
     let mut query = Query::select();

@@ -1,7 +1,7 @@
-//! What was told of requests that wait long, and when to look at one next.
+//! Stores the reminders that were sent for pending requests, and when each request's next check is due.
 //!
-//! A request's row keeps the instant from which on something may be due. It is written wherever the request is
-//! written, so that nobody has to go through all pending requests to find what is due.
+//! The time of the next check is in the request's row, and is updated with every write of the request. So finding due
+//! reminders needs no scan of all pending requests.
 
 use super::Tx;
 use super::entities::{request_reminders, requests};
@@ -15,7 +15,7 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Se
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// What was told of each of these requests.
+/// Returns the reminder stages that were sent for each request, with their times.
 pub async fn reminded(
     tx: &Tx,
     ids: impl IntoIterator<Item = Uuid>,
@@ -27,7 +27,7 @@ pub async fn reminded(
     }
     let rows = request_reminders::Entity::find().filter(request_reminders::Column::RequestId.is_in(ids));
     for row in rows.all(&**tx).await? {
-        let stage = row.stage.parse().map_err(|()| Error::internal("a stage of reminders"))?;
+        let stage = row.stage.parse().map_err(|()| Error::internal("a stored reminder has an unknown stage"))?;
         let version = u32::try_from(row.version).or_internal()?;
         let key = ReminderStage { policy: TemplateId(row.policy_id), version, stage };
         reminded.entry(row.request_id).or_default().insert(key, row.at);
@@ -35,7 +35,7 @@ pub async fn reminded(
     Ok(reminded)
 }
 
-/// Keeps what was told of a request since it was loaded.
+/// Stores the reminders that were sent since the request was loaded.
 pub async fn record(tx: &Tx, before: &Request, after: &Request) -> Result<(), Error> {
     for (reminded, at) in after.reminded.iter().filter(|(reminded, _)| !before.reminded.contains_key(reminded)) {
         let row = request_reminders::ActiveModel {
@@ -50,12 +50,12 @@ pub async fn record(tx: &Tx, before: &Request, after: &Request) -> Result<(), Er
     Ok(())
 }
 
-/// Requests of all organizations at which somebody must look, those that wait the longest for it first.
+/// Returns the requests whose reminder check is due, in all organizations, the longest overdue first.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
     places(tx, select_due(now, limit)).await
 }
 
-/// What [`due`] looks for.
+/// Builds the query for [`due`].
 pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
     requests::Entity::find()
         .filter(requests::Column::NextReminderAt.lte(now))
@@ -63,8 +63,8 @@ pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
         .limit(limit)
 }
 
-/// Looks at a request again at an instant: nothing was due of it. Its version stays as it is, since nothing of the
-/// request itself changes.
+/// Reschedules a request's reminder check when no reminder was due. The request's version stays the same, because the
+/// request itself doesn't change.
 pub async fn postpone(tx: &Tx, id: RequestId, until: Timestamp) -> Result<(), Error> {
     requests::Entity::update_many()
         .col_expr(requests::Column::NextReminderAt, Expr::value(until))

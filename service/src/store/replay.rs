@@ -1,4 +1,4 @@
-//! Reading requests of the past for a replay: many of them, and of each only what is needed.
+//! Reads past requests for a policy replay, in batches and with only the columns that the replay needs.
 
 use super::entities::{events, request_policies, requests};
 use super::{Tx, actions, json};
@@ -19,30 +19,30 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// How many requests are held at a time.
+/// The number of requests that are in memory at a time.
 const BATCH: u64 = 5_000;
 
-/// How many different texts of frozen policies are remembered. Requests that the same policies
-/// gated have the same text, so there are few.
+/// The capacity of the cache of parsed frozen policies. Requests that matched the same policies have the same JSON, so
+/// few entries are needed.
 const REMEMBERED: usize = 1_000;
 
-/// From how many decisions the pace is observed at most.
+/// The maximum number of decisions that are sampled to measure decision times.
 const DECISIONS: usize = 1_000;
 
-/// An organization's history from an instant on.
+/// An organization's history from `since` until now.
 #[derive(Clone, Copy, Debug)]
 pub struct Period {
     organization: OrganizationId,
     since: Timestamp,
-    /// No event of the period has a lower sequence.
+    /// The lowest sequence number of any event in the period.
     first_sequence: i64,
 }
 
 impl Period {
     /// Finds where the period starts in the audit log.
     pub async fn find(tx: &Tx, organization: OrganizationId, since: Timestamp) -> Result<Self, Error> {
-        // Clocks can jump back, so the earliest event isn't always the first. Adding zero keeps PostgreSQL from
-        // looking for the minimum from the start of the log.
+        // Clocks can jump back, so the earliest event isn't always the first. Adding zero stops PostgreSQL from
+        // searching for the minimum from the start of the log.
         let lowest: Option<Option<i64>> = events::Entity::find()
             .select_only()
             .expr(Func::min(Expr::col(events::Column::Sequence).add(0_i64)))
@@ -54,9 +54,9 @@ impl Period {
         Ok(Self { organization, since, first_sequence: lowest.flatten().unwrap_or(i64::MAX) })
     }
 
-    /// The period's events of one kind, read through the index of kinds. No columns are selected yet.
+    /// Builds a query for the period's events of one kind, using the index on kinds. The query selects no columns yet.
     fn events(self, kind: EventKind) -> Select<events::Entity> {
-        // With a plain comparison, SQLite takes the index of times and reads the events of all kinds.
+        // With a plain comparison, SQLite uses the index on times and reads the events of all kinds.
         let in_period = events::Column::At.gte(self.since).eq(true);
         events::Entity::find()
             .select_only()
@@ -66,7 +66,8 @@ impl Period {
             .filter(in_period)
     }
 
-    /// The latest decisions of one kind on the period's requests that required approval: sequence, request and time.
+    /// Builds a query for the latest decisions of one kind on the period's requests that required approval. It selects
+    /// the sequence number, request and time.
     pub fn decisions(self, kind: EventKind) -> Select<events::Entity> {
         let gated = Query::select()
             .expr(Expr::value(1))
@@ -85,27 +86,28 @@ impl Period {
     }
 }
 
-/// The requests that were opened in a period, the newest first.
+/// Reads the requests that were opened in a period, in batches, the newest first.
 #[derive(Debug)]
 pub struct Reader {
     period: Period,
-    /// The policy whose part in them is asked for.
+    /// The policy whose past effect on each request is reported.
     policy: Option<TemplateId>,
-    /// Where the last batch ended.
+    /// The opening time and number of the last request in the previous batch.
     before: Option<(Timestamp, i64)>,
     known: HashMap<String, Frozen>,
 }
 
-/// What frozen policies tell.
+/// A summary of the policies that were frozen into a request.
 #[derive(Clone, Debug)]
 struct Frozen {
-    /// Whether one of them is enforced. None is left where a re-evaluation dropped them all.
+    /// Whether any of the policies is enforced. `false` if a re-evaluation dropped them all.
     gated: bool,
-    /// How the policy that is asked for gated.
+    /// The effect that the reader's policy had on the request.
     then: Option<Arc<Then>>,
 }
 
-/// Id, number, action; project, environment, cluster; what it touches; requester, opening, gate; frozen policies.
+/// The id, number, action, project, environment, cluster, affected environments, requester, opening time, gate and
+/// frozen policies of a request.
 type Row = (
     Uuid,
     i64,
@@ -121,12 +123,12 @@ type Row = (
 );
 
 impl Reader {
-    /// Reads a period's requests, and how `policy` applied to each.
+    /// Creates a reader that also reports how `policy` applied to each request.
     pub fn new(period: Period, policy: Option<TemplateId>) -> Self {
         Self { period, policy, before: None, known: HashMap::new() }
     }
 
-    /// The next requests; none at the end.
+    /// Returns the next batch, which is empty at the end.
     pub async fn next(&mut self, tx: &Tx) -> Result<Vec<Past>, Error> {
         let rows: Vec<Row> = self.batch().into_tuple().all(&**tx).await?;
         if let Some((_, number, .., at, _, _)) = rows.last() {
@@ -135,7 +137,6 @@ impl Reader {
         rows.into_iter().map(|row| self.past(row)).collect()
     }
 
-    /// The query for the next requests.
     pub fn batch(&self) -> Select<requests::Entity> {
         let mut query = requests::Entity::find()
             .select_only()
@@ -160,8 +161,7 @@ impl Reader {
         query.order_by_desc(requests::Column::OpenedAt).order_by_desc(requests::Column::Number).limit(BATCH)
     }
 
-    /// The frozen policies, of those requests only in which the policy had a part or that were
-    /// re-evaluated.
+    /// Selects the frozen policies, but only for requests that the policy applied to or that were re-evaluated.
     fn frozen(&self) -> SimpleExpr {
         let reevaluated =
             self.period.events(EventKind::RequestReevaluated).column(events::Column::RequestId).into_query();
@@ -209,7 +209,7 @@ impl Reader {
     }
 }
 
-/// The part that a policy had in a request.
+/// Builds a subquery that finds a row if the policy applied to the outer query's request.
 fn part(policy: TemplateId) -> SelectStatement {
     Query::select()
         .expr(Expr::value(1))
@@ -222,28 +222,27 @@ fn part(policy: TemplateId) -> SelectStatement {
         .to_owned()
 }
 
-/// The environments that a request touches: only changes of policies touch several.
+/// Selects the environments that a request affects, but only for policy changes. No other action affects several.
 fn touches() -> SimpleExpr {
     let several = requests::Column::Action.eq(Action::EnvironmentPolicyUpdate.key());
     Expr::case(several, Expr::col((requests::Entity, requests::Column::Touches))).into()
 }
 
-/// What is told of a request in a list.
+/// The fields of a request that a replay lists.
 #[derive(Clone, Debug)]
 pub struct Told {
     pub number: u64,
     pub action: Action,
-    /// What the action does, before the name of the target.
+    /// The action's phrase that precedes the target's name in a headline.
     pub verb: String,
     pub target_name: String,
     pub requester: MemberId,
     pub opened_at: Timestamp,
 }
 
-/// Id, number, action and what it meant, target, requester, opening.
+/// The id, number, action, action definition, target name, requester and opening time of a request.
 type ToldRow = (Uuid, i64, String, Option<String>, String, Uuid, Timestamp);
 
-/// These requests, to be told of.
 pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<BTreeMap<RequestId, Told>, Error> {
     let rows: Vec<ToldRow> = requests::Entity::find()
         .select_only()
@@ -275,17 +274,17 @@ pub async fn told(tx: &Tx, ids: impl IntoIterator<Item = RequestId>) -> Result<B
     rows.into_iter().map(told).collect()
 }
 
-/// How long the latest decisions took, of gated requests that were opened in a period.
+/// Measures how long the latest decisions took, for the period's requests that required approval.
 pub async fn pace(tx: &Tx, period: Period) -> Result<Option<Pace>, Error> {
     let mut rows = Vec::new();
-    // The index is in order only within one kind.
+    // Query each kind separately, because the index is ordered only within a kind.
     for kind in [EventKind::RequestApproved, EventKind::RequestRejected] {
         let latest: Vec<(i64, Uuid, Timestamp)> = period.decisions(kind).into_tuple().all(&**tx).await?;
         rows.extend(latest);
     }
     rows.sort_unstable_by_key(|(sequence, ..)| Reverse(*sequence));
     rows.truncate(DECISIONS);
-    // The newest come first, so the decision that stays is the first one.
+    // Rows are sorted newest first, so the map ends up with each request's earliest decision.
     let decided: BTreeMap<RequestId, Timestamp> = rows.into_iter().map(|(_, id, at)| (RequestId(id), at)).collect();
     let opened = told(tx, decided.keys().copied()).await?;
     let took = decided.iter().filter_map(|(id, at)| Some(*at - opened.get(id)?.opened_at));

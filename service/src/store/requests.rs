@@ -1,5 +1,5 @@
-//! Requests. [`insert`] and [`record`] are the only doors that write one, and both tell those who must
-//! hear of it, and keep its executor in line.
+//! Stores requests. Only [`insert`] and [`record`] write a request. Both also notify members and update the request's
+//! execution.
 
 use super::entities::{claims, events as log, payloads, requests, reviews};
 use super::notifications::Acting;
@@ -22,22 +22,22 @@ use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, QueryFilter, QueryOrder, Quer
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// A request as it was loaded. Recording an outcome checks that nobody else changed it since.
+/// A request with the version at which it was loaded. Recording an outcome checks that no one else has changed it
+/// since.
 #[derive(Clone, Debug)]
 pub struct LoadedRequest {
     pub request: Request,
     pub organization: OrganizationId,
     pub attached: Attached,
     version: i32,
-    /// Whose acts on it were recorded since it was loaded: they need not be told of what follows.
+    /// The members whose actions were recorded since loading. They aren't notified of later outcomes.
     acting: Acting,
 }
 
-/// Loads a request as of now, for a change. The organization must be locked. Whether a newer request has run is left out
-/// ([`load_with_facts`]).
+/// Loads and locks a request for an update. The organization must be locked. Unlike [`load_with_facts`], doesn't check
+/// whether a newer request has run.
 ///
-/// # Errors
-/// [`governance::Refusal::RequestNotFound`] also for another organization's.
+/// Fails with [`governance::Refusal::RequestNotFound`] if the request doesn't exist in this organization.
 pub async fn load(
     tx: &Tx,
     organization: OrganizationId,
@@ -49,10 +49,7 @@ pub async fn load(
     of_row(tx, row.ok_or(governance::Refusal::RequestNotFound)?, now).await
 }
 
-/// Locks the organization, and loads the facts and a request for a decision.
-///
-/// # Errors
-/// As [`load`].
+/// Locks the organization, and loads its facts and a request for a decision.
 pub async fn load_with_facts(
     tx: &Tx,
     organization: OrganizationId,
@@ -65,18 +62,12 @@ pub async fn load_with_facts(
     Ok((loaded, facts))
 }
 
-/// Reads a request as of now.
-///
-/// # Errors
-/// As [`load`].
+/// Reads a request without locking it.
 pub async fn read(tx: &Tx, organization: OrganizationId, id: RequestId, now: Timestamp) -> Result<Request, Error> {
     Ok(read_with_attached(tx, organization, id, now).await?.0)
 }
 
-/// The same with what is attached to it.
-///
-/// # Errors
-/// As [`load`].
+/// Reads a request and its attachments without locking it.
 pub async fn read_with_attached(
     tx: &Tx,
     organization: OrganizationId,
@@ -91,34 +82,34 @@ pub async fn read_with_attached(
     Ok((request, attached))
 }
 
-/// A request by its id and its organization.
+/// Selects a request by its id (parameter 1) and organization (parameter 2).
 fn select_one() -> Select<requests::Entity> {
     requests::Entity::find()
         .filter(requests::Column::Id.into_expr().eq(parameter(1)))
         .filter(requests::Column::OrganizationId.into_expr().eq(parameter(2)))
 }
 
-/// The request of a row. To record an outcome for it, the row must be locked.
+/// Builds a request from its row. To record an outcome for the request, the row must be locked.
 pub(super) async fn of_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Result<LoadedRequest, Error> {
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
     let (related, attached) = related::of_one(tx, &row, now).await?;
     let related = BTreeMap::from([(row.id, related)]);
     let request =
-        complete(tx, vec![row], related).await?.pop().ok_or_else(|| Error::internal("a row makes a request"))?;
+        complete(tx, vec![row], related).await?.pop().ok_or_else(|| Error::internal("failed to build a request from its row"))?;
     Ok(LoadedRequest { request, organization, attached, version, acting: Acting::default() })
 }
 
-/// What stands in a frozen policy that has reminders. Most have none, and their requests are read without asking what
-/// was told. No text in a policy can look like it: its quotation marks would be escaped.
+/// The JSON key that marks a frozen policy with reminders. Most policies have none, so loading their requests skips the
+/// query for sent reminders. User text can't match the key, because its quotation marks are escaped.
 const REMINDERS: &str = "\"reminders\":";
 
-/// The requests of these rows, in their order.
+/// Builds requests from rows, keeping their order.
 pub(super) async fn of_rows(tx: &Tx, rows: Vec<requests::Model>, now: Timestamp) -> Result<Vec<Request>, Error> {
     let related = related::of_many(tx, &rows, now).await?;
     complete(tx, rows, related).await
 }
 
-/// Makes requests of rows, and reads what only few have: bypasses and reminders.
+/// Builds requests from rows and their relations. Loads bypasses and reminders for the few requests that have them.
 async fn complete(
     tx: &Tx,
     rows: Vec<requests::Model>,
@@ -137,7 +128,7 @@ async fn complete(
     rows.into_iter().map(request).collect()
 }
 
-/// What break-glass bypassed for each of these requests, as the events tell it.
+/// Reads from the audit log what break-glass bypassed for each request.
 async fn bypassed_of(tx: &Tx, ids: impl IntoIterator<Item = Uuid>) -> Result<BTreeMap<Uuid, Vec<Bypassed>>, Error> {
     let ids: Vec<Uuid> = ids.into_iter().collect();
     let mut bypassed: BTreeMap<Uuid, Vec<Bypassed>> = BTreeMap::new();
@@ -162,7 +153,7 @@ async fn bypassed_of(tx: &Tx, ids: impl IntoIterator<Item = Uuid>) -> Result<BTr
     Ok(bypassed)
 }
 
-/// The requests that a break-glass session bypassed, the oldest first, as of now.
+/// Returns the requests that a break-glass session bypassed, the oldest first.
 pub async fn of_session(
     tx: &Tx,
     organization: OrganizationId,
@@ -172,7 +163,8 @@ pub async fn of_session(
     of_rows(tx, select_belonging(organization, requests::Column::SessionId, session.0).all(&**tx).await?, now).await
 }
 
-/// The requests that name a break-glass session or an earlier request in a column, the oldest first.
+/// Builds a query for the requests whose `column` refers to a break-glass session or an earlier request, the oldest
+/// first.
 pub fn select_belonging(organization: OrganizationId, column: requests::Column, to: Uuid) -> Select<requests::Entity> {
     requests::Entity::find()
         .filter(requests::Column::OrganizationId.eq(organization.0))
@@ -186,7 +178,8 @@ fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> 
         id: RequestId(row.id),
         number: u64::try_from(row.number).or_internal()?,
         action,
-        // Only requests that replace older ones need it, and those have an aim. It ends with the cluster, or with a dash.
+        // Only requests that can supersede need this, and they all have a supersede key (`aim`). The key ends with the
+        // target's cluster, or with a dash if it names none.
         names_host: row.cluster_id.is_some() && row.aim.is_some_and(|aim| aim.ends_with('-')),
         definition: definition.into(),
         target: Target {
@@ -221,7 +214,7 @@ fn request_of(row: requests::Model, related: Related) -> Result<Request, Error> 
     })
 }
 
-/// Adds a request with its payload, appends its events, and tells those who must hear of it.
+/// Inserts a request with its payload, appends its events, and notifies members.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -282,16 +275,14 @@ pub async fn insert(
     Ok(LoadedRequest { request: request.clone(), organization, attached, version: 1, acting })
 }
 
-/// Records an outcome: the request's new state, its reviews and claim, the events, and what those who
-/// must hear of it are told.
+/// Records an outcome: the request's new state, reviews, claim, events and notifications.
 ///
-/// # Errors
-/// [`Error::Conflict`] where somebody else changed the request since it was loaded, reviewed for
-/// the same member, or claimed it.
+/// Fails with [`Error::Conflict`] if, since it was loaded, someone else changed the request, reviewed it for the same
+/// member, or claimed it.
 pub async fn record(tx: &Tx, loaded: &LoadedRequest, outcome: &Outcome, facts: &Facts) -> Result<LoadedRequest, Error> {
     let request = &outcome.request;
     let changed = requests::Entity::update_many()
-        // To set a column rewrites its indexes, even if its value stays.
+        // Setting a column rewrites its indexes, even if the value is the same.
         .apply_if((request.state != loaded.request.state).then_some(&request.state), |update, state| {
             let update = update.col_expr(requests::Column::State, Expr::value(state.name().word()));
             update.col_expr(requests::Column::Deadline, Expr::value(state.deadline()))
@@ -361,7 +352,6 @@ fn verdict_word(review: &Review) -> &'static str {
     }
 }
 
-/// The request with a number, if there is one.
 pub async fn numbered(tx: &Tx, organization: OrganizationId, number: i64) -> Result<Option<RequestId>, Error> {
     let id: Option<Uuid> = requests::Entity::find()
         .select_only()
@@ -374,7 +364,7 @@ pub async fn numbered(tx: &Tx, organization: OrganizationId, number: i64) -> Res
     Ok(id.map(RequestId))
 }
 
-/// The digest of a request's payload; `None` where there is no such request.
+/// Returns the digest of a request's payload, or `None` if the request doesn't exist.
 pub async fn digest(tx: &Tx, organization: OrganizationId, id: RequestId) -> Result<Option<Digest>, Error> {
     let digest: Option<String> = requests::Entity::find_by_id(id.0)
         .select_only()
@@ -386,13 +376,12 @@ pub async fn digest(tx: &Tx, organization: OrganizationId, id: RequestId) -> Res
     digest.map(|digest| digest.parse().or_internal()).transpose()
 }
 
-/// The payload of a request, if it has one.
 pub async fn payload(tx: &Tx, id: RequestId) -> Result<Option<Payload>, Error> {
     let row = payloads::Entity::find_by_id(id.0).one(&**tx).await?;
     row.map(|row| json::read(&row.payload)).transpose()
 }
 
-/// The requests that follow this one, the first one first.
+/// Returns the ids and numbers of the requests that resubmit this one, the oldest first.
 pub async fn resubmissions(
     tx: &Tx,
     organization: OrganizationId,
@@ -408,7 +397,7 @@ pub async fn resubmissions(
     rows.into_iter().map(|(id, number)| Ok((RequestId(id), u64::try_from(number).or_internal()?))).collect()
 }
 
-/// The media types of the payloads of these requests.
+/// Returns the media type of each request's payload.
 pub async fn media_types(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,
@@ -424,12 +413,12 @@ pub async fn media_types(
     Ok(rows.into_iter().map(|(id, kind)| (RequestId(id), kind)).collect())
 }
 
-/// Requests of all organizations whose deadline has come, the oldest first.
+/// Returns the requests whose deadline has passed, in all organizations, the earliest deadline first.
 pub async fn due(tx: &Tx, now: Timestamp, limit: u64) -> Result<Vec<(OrganizationId, RequestId)>, Error> {
     places(tx, select_due(now, limit)).await
 }
 
-/// Which requests a query finds, each with its organization.
+/// Runs a query, and returns the organization and id of each request that it finds.
 pub(super) async fn places(
     tx: &Tx,
     query: Select<requests::Entity>,
@@ -443,7 +432,7 @@ pub(super) async fn places(
     Ok(rows.into_iter().map(|(organization, id)| (OrganizationId(organization), RequestId(id))).collect())
 }
 
-/// What [`due`] looks for.
+/// Builds the query for [`due`].
 pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
     requests::Entity::find()
         .filter(requests::Column::State.is_in([StateName::Pending, StateName::Approved].map(StateName::word)))
@@ -452,7 +441,7 @@ pub fn select_due(now: Timestamp, limit: u64) -> Select<requests::Entity> {
         .limit(limit)
 }
 
-/// The requests in a state that someone reviewed.
+/// Builds a query for the requests in `state` that have at least one review.
 pub fn select_approved_by_some(state: StateName) -> Select<requests::Entity> {
     requests::Entity::find().filter(requests::Column::State.eq(state.word())).filter(probe(reviewed()))
 }

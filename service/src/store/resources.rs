@@ -1,4 +1,4 @@
-//! Projects, environments and clusters. What is deleted keeps its row, for the history.
+//! Stores projects, environments and clusters. Deleted resources keep their rows, because the history refers to them.
 
 use super::entities::{clusters, environments, projects};
 use super::{Tx, executors, json};
@@ -11,10 +11,7 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set};
 use uuid::Uuid;
 
-/// Adds a project.
-///
-/// # Errors
-/// [`Error::Conflict`] where the slug is taken.
+/// Fails with [`Error::Conflict`] if the slug is taken.
 pub async fn insert_project(tx: &Tx, organization: OrganizationId, project: &Project) -> Result<(), Error> {
     let row = projects::ActiveModel {
         id: Set(project.id.0),
@@ -28,7 +25,7 @@ pub async fn insert_project(tx: &Tx, organization: OrganizationId, project: &Pro
     Ok(())
 }
 
-/// Changes slug and name of a project.
+/// Updates a project's slug and name.
 pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
     projects::Entity::update_many()
         .col_expr(projects::Column::Slug, Expr::value(project.slug.as_str()))
@@ -39,7 +36,7 @@ pub async fn update_project(tx: &Tx, project: &Project) -> Result<(), Error> {
     Ok(())
 }
 
-/// Sets the other names of a project, an environment or a cluster.
+/// Sets the aliases of a project, an environment or a cluster.
 pub async fn set_aliases(tx: &Tx, place: Place, aliases: &[String]) -> Result<(), Error> {
     let value = Expr::value(if aliases.is_empty() { None } else { Some(json::write(&aliases)?) });
     match place {
@@ -77,25 +74,25 @@ pub async fn set_labels(tx: &Tx, place: Place, labels: &Labels) -> Result<(), Er
     Ok(())
 }
 
-/// A resource as it was when names of it became free: it was deleted, or goes on under others.
+/// A snapshot of a resource at the time it released names, by being deleted or renamed.
 #[derive(Clone, Debug)]
 pub struct Former<T> {
     pub resource: T,
-    /// The names that became free.
+    /// The released names.
     pub names: Vec<String>,
-    /// All its labels.
+    /// All labels that the resource had at that time.
     pub labels: Labels,
+    /// The time at which the names were released.
     pub until: Timestamp,
 }
 
 impl<T> Former<T> {
-    /// Whether it had this name.
     pub fn had(&self, text: &str) -> bool {
         self.names.iter().any(|name| names::same(name, text))
     }
 }
 
-/// The projects of an organization that gave up names, the latest first.
+/// Returns the projects that released names, the latest first.
 pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Vec<Former<Project>>, Error> {
     let rows = projects::Entity::find()
         .filter(projects::Column::OrganizationId.eq(organization.0))
@@ -111,7 +108,7 @@ pub async fn former_projects(tx: &Tx, organization: OrganizationId) -> Result<Ve
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
 
-/// The environments of a project that were deleted or gave up names, the latest first.
+/// Returns a project's environments that were deleted or released names, the latest first.
 pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<Former<Environment>>, Error> {
     let rows = environments::Entity::find()
         .filter(environments::Column::ProjectId.eq(project.0))
@@ -128,7 +125,7 @@ pub async fn former_environments(tx: &Tx, project: ProjectId) -> Result<Vec<Form
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
 
-/// The clusters of an organization that were deleted or gave up names, the latest first.
+/// Returns the clusters that were deleted or released names, the latest first.
 pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Vec<Former<Cluster>>, Error> {
     let rows = clusters::Entity::find()
         .filter(clusters::Column::OrganizationId.eq(organization.0))
@@ -144,11 +141,11 @@ pub async fn former_clusters(tx: &Tx, organization: OrganizationId) -> Result<Ve
     rows.all(&**tx).await?.into_iter().filter_map(|row| former(row).transpose()).collect()
 }
 
-/// Whose names became free with a row, and which: all names of a resource that was deleted, or those that one gave up
-/// ([`given_up`]).
+/// Returns the resource id and the released names that a deleted row stands for. They are either all names of a deleted
+/// resource, or the names that [`encode_released_names`] stored.
 fn freed(row: Uuid, name: &str, aliases: Option<&str>) -> Result<(Uuid, Vec<String>), Error> {
     let mut names: Vec<String> = aliases.map(json::read).transpose()?.unwrap_or_default();
-    // No name looks like an id.
+    // A name never looks like an id, so a leading id marks the row of a renamed resource.
     if let Some(id) = names.first().and_then(|first| first.parse().ok()) {
         names.remove(0);
         return Ok((id, names));
@@ -157,7 +154,7 @@ fn freed(row: Uuid, name: &str, aliases: Option<&str>) -> Result<(Uuid, Vec<Stri
     Ok((row, names))
 }
 
-/// The other names of a row that keeps what a resource gave up: its id, and then those names.
+/// Builds the `aliases` value of a row that records released names: the resource's id, followed by the names.
 fn given_up(id: Uuid, names: &[String]) -> Result<Option<String>, Error> {
     let all: Vec<String> = std::iter::once(id.to_string()).chain(names.iter().cloned()).collect();
     json::write(&all).map(Some)
@@ -167,7 +164,7 @@ fn labels_of(text: Option<&str>) -> Result<Labels, Error> {
     Ok(text.map(json::read).transpose()?.unwrap_or_default())
 }
 
-/// Keeps the names that a project gave up, in a row of their own that counts as deleted.
+/// Records the names that a project released, in a separate row that is marked as deleted.
 pub async fn insert_former_project(
     tx: &Tx,
     organization: OrganizationId,
@@ -186,7 +183,7 @@ pub async fn insert_former_project(
     Ok(())
 }
 
-/// The same for an environment.
+/// Records the names that an environment released, in a separate row that is marked as deleted.
 pub async fn insert_former_environment(
     tx: &Tx,
     organization: OrganizationId,
@@ -204,7 +201,7 @@ pub async fn insert_former_environment(
     Ok(())
 }
 
-/// The same for a cluster.
+/// Records the names that a cluster released, in a separate row that is marked as deleted.
 pub async fn insert_former_cluster(
     tx: &Tx,
     organization: OrganizationId,
@@ -222,10 +219,7 @@ pub async fn insert_former_cluster(
     Ok(())
 }
 
-/// Adds an environment that is not frozen.
-///
-/// # Errors
-/// [`Error::Conflict`] where the project has one of that name.
+/// Inserts an unfrozen environment. Fails with [`Error::Conflict`] if the name is taken in the project.
 pub async fn insert_environment(tx: &Tx, organization: OrganizationId, environment: &Environment) -> Result<(), Error> {
     environment_row(organization, environment).insert(&**tx).await?;
     Ok(())
@@ -247,7 +241,6 @@ fn environment_row(organization: OrganizationId, environment: &Environment) -> e
     }
 }
 
-/// Changes name and hosting cluster of an environment.
 pub async fn update_environment(
     tx: &Tx,
     id: EnvironmentId,
@@ -263,7 +256,7 @@ pub async fn update_environment(
     Ok(())
 }
 
-/// Deletes an environment. Its bindings are not its business.
+/// Marks an environment as deleted. The caller must remove its bindings.
 pub async fn delete_environment(tx: &Tx, id: EnvironmentId, now: Timestamp) -> Result<(), Error> {
     environments::Entity::update_many()
         .col_expr(environments::Column::DeletedAt, Expr::value(now))
@@ -273,10 +266,7 @@ pub async fn delete_environment(tx: &Tx, id: EnvironmentId, now: Timestamp) -> R
     Ok(())
 }
 
-/// Adds a cluster.
-///
-/// # Errors
-/// [`Error::Conflict`] where the slug is taken.
+/// Fails with [`Error::Conflict`] if the slug is taken.
 pub async fn insert_cluster(tx: &Tx, organization: OrganizationId, cluster: &Cluster) -> Result<(), Error> {
     cluster_row(organization, cluster).insert(&**tx).await?;
     Ok(())
@@ -295,7 +285,7 @@ fn cluster_row(organization: OrganizationId, cluster: &Cluster) -> clusters::Act
     }
 }
 
-/// Changes slug and name of a cluster, and the environment that it counts as.
+/// Updates a cluster's slug, its name, and the environment name that it counts as.
 pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
     clusters::Entity::update_many()
         .col_expr(clusters::Column::Slug, Expr::value(cluster.slug.as_str()))
@@ -307,7 +297,8 @@ pub async fn update_cluster(tx: &Tx, cluster: &Cluster) -> Result<(), Error> {
     Ok(())
 }
 
-/// Deletes a cluster. Its bindings are not its business. Gives whether it had an executor, which is removed.
+/// Marks a cluster as deleted, and removes its executor. Returns whether it had one. The caller must remove its
+/// bindings.
 pub async fn delete_cluster(tx: &Tx, id: ClusterId, now: Timestamp) -> Result<bool, Error> {
     let executor = executors::delete_of(tx, Place::Cluster(id)).await?;
     clusters::Entity::update_many()

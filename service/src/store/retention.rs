@@ -1,4 +1,4 @@
-//! How long payloads are kept.
+//! Stores the retention period of payloads, and purges old payloads.
 
 use super::Tx;
 use super::entities::{deliveries, events, organizations, payloads, removed_payloads, requests};
@@ -15,16 +15,11 @@ use sea_orm::{
 };
 use uuid::Uuid;
 
-/// What an organization chose.
-///
-/// # Errors
-/// The organization does not exist.
 pub async fn show(tx: &Tx, organization: OrganizationId) -> Result<Retention, Error> {
     let months = snapshot(tx, organization).await?.row.payload_months;
     Ok(Retention { payload_months: u32::try_from(months).or_internal()? })
 }
 
-/// Changes it.
 pub async fn change(tx: &Tx, organization: OrganizationId, retention: Retention) -> Result<(), Error> {
     let months = i32::try_from(retention.payload_months).or_internal()?;
     organizations::Entity::update_many()
@@ -35,7 +30,7 @@ pub async fn change(tx: &Tx, organization: OrganizationId, retention: Retention)
     Ok(())
 }
 
-/// Finished requests that were opened before an instant and still have their payloads, each with its number and digest.
+/// Returns the id, number and digest of finished requests that were opened before `before` and still have a payload.
 pub async fn outdated(
     tx: &Tx,
     organization: OrganizationId,
@@ -52,7 +47,7 @@ pub async fn outdated(
         .filter(C::OrganizationId.eq(organization.0))
         .filter(C::State.is_in(finished))
         .filter(C::OpenedAt.lt(before))
-        // Most requests have no payload any more, so the payloads lead.
+        // Most requests no longer have a payload, so drive the join from the payloads table.
         .order_by_asc(payloads::Column::RequestId)
         .limit(limit)
         .into_tuple()
@@ -61,12 +56,13 @@ pub async fn outdated(
     Ok(rows.into_iter().map(|(id, number, digest)| (RequestId(id), number, digest)).collect())
 }
 
-/// The payload of a request in JSON, as it is stored.
+/// Returns a request's payload as its stored JSON.
 pub async fn text(tx: &Tx, id: RequestId) -> Result<Option<String>, Error> {
     Ok(payloads::Entity::find_by_id(id.0).one(&**tx).await?.map(|row| row.payload))
 }
 
-/// Removes payloads, and what was sent of them. Gives how many there were.
+/// Deletes payloads, and clears the bodies of their requests' finished webhook deliveries. Returns the number of
+/// deleted payloads.
 pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestamp) -> Result<u64, Error> {
     let ids = || ids.iter().map(|id| id.0);
     let removed = payloads::Entity::delete_many().filter(payloads::Column::RequestId.is_in(ids()));
@@ -90,7 +86,7 @@ pub async fn remove(tx: &Tx, ids: &[RequestId], after_months: u32, now: Timestam
     Ok(removed)
 }
 
-/// When the payload of a request was removed, if it was.
+/// Returns when a request's payload was purged, if it was.
 pub async fn removed(tx: &Tx, id: RequestId) -> Result<Option<PayloadRemoved>, Error> {
     let row = removed_payloads::Entity::find_by_id(id.0).one(&**tx).await?;
     let shown = |row: removed_payloads::Model| {

@@ -1,10 +1,10 @@
-//! Removing deleted content from SQLite's files. `secure_delete` overwrites rows as they are deleted, but older copies stay in
-//! the write-ahead log, and in pages from which SQLite once moved a row.
+//! Removes deleted content from SQLite's files. `secure_delete` overwrites rows as they are deleted, but older copies
+//! stay in the write-ahead log, and in pages that SQLite once moved a row out of.
 
 use super::Store;
 use sea_orm::sqlx::{self, Connection};
 
-/// The temporary copy is as large as the database, so it must not be in memory.
+/// Rebuilds the database through a temporary file, because the temporary copy is too large for memory.
 const REBUILD: &str = "PRAGMA temp_store = FILE; VACUUM";
 
 impl Store {
@@ -13,12 +13,13 @@ impl Store {
         self.maintain(None).await;
     }
 
-    /// Rebuilds the database file from its current rows. Writers wait meanwhile, and readers go on.
+    /// Rebuilds the database file from its current rows. Blocks writers meanwhile, but not readers.
     pub(crate) async fn rebuild_file(&self) {
         self.maintain(Some(REBUILD)).await;
     }
 
-    /// Does nothing on PostgreSQL. A failure is only logged, because the deletion itself is already committed.
+    /// Runs `first_sql`, if given, then checkpoints and truncates the write-ahead log. Does nothing on PostgreSQL. A
+    /// failure is only logged, because the deletion itself is already committed.
     async fn maintain(&self, first: Option<&'static str>) {
         if !self.is_sqlite() || self.in_memory {
             return;
@@ -26,7 +27,7 @@ impl Store {
         let store = self.clone();
         let work = async move {
             let _paused = store.turns.pause(&store.changes).await;
-            // Detached, so that no other statement runs with its settings.
+            // Detach the connection from the pool, so that no other statement runs with its settings.
             let mut connection = store.database.get_sqlite_connection_pool().acquire().await?.detach();
             if let Some(sql) = first {
                 sqlx::raw_sql(sql).execute(&mut connection).await?;

@@ -1,4 +1,4 @@
-//! Service accounts. Each is a row among members, without a login, and one of its own.
+//! Stores service accounts. Each has a row in `members` without a login, and a row in `service_accounts`.
 
 use super::entities::{members, service_accounts, tokens};
 use super::{Tx, json};
@@ -13,26 +13,24 @@ use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, JoinType, QueryFilter,
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// A service account as it is kept.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Account {
     pub id: MemberId,
     pub name: String,
     pub active: bool,
-    /// The team to ask about it.
+    /// The team to contact about the account.
     pub team: Option<TeamId>,
     pub scopes: Vec<TokenScope>,
     pub created_at: Timestamp,
 }
 
-/// Adds a service account.
 pub async fn insert(tx: &Tx, organization: OrganizationId, account: &Account) -> Result<(), Error> {
     let row = members::ActiveModel {
         id: Set(account.id.0),
         organization_id: Set(organization.0),
         login_id: Set(None),
         name: Set(account.name.clone()),
-        // Addresses are unique, and this is none.
+        // The email column must be unique, and an id can't collide with a real address.
         email: Set(account.id.to_string()),
         active: Set(account.active),
         joined_at: Set(account.created_at),
@@ -51,7 +49,7 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, account: &Account) ->
     Ok(())
 }
 
-/// Writes what can change of a service account. Its API tokens get its scopes.
+/// Updates a service account, and copies its scopes to its API tokens.
 pub async fn update(tx: &Tx, account: &Account) -> Result<(), Error> {
     super::members::update(tx, account.id, &account.name, account.active).await?;
     let scopes = json::write(&account.scopes)?;
@@ -69,7 +67,7 @@ pub async fn update(tx: &Tx, account: &Account) -> Result<(), Error> {
     Ok(())
 }
 
-/// The service accounts of an organization, by name.
+/// Returns an organization's service accounts, sorted by name.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Account>, Error> {
     let rows = of(organization).all(&**tx).await?;
     let found = rows.into_iter().filter_map(|(account, member)| Some((account, member?)));
@@ -78,17 +76,13 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Account>,
     Ok(accounts)
 }
 
-/// One of them.
-///
-/// # Errors
-/// [`Error::NotFound`] also for another organization's.
 pub async fn find(tx: &Tx, organization: OrganizationId, id: MemberId) -> Result<Account, Error> {
     let found = of(organization).filter(service_accounts::Column::MemberId.eq(id.0)).one(&**tx).await?;
     let Some((account, Some(member))) = found else { return Err(Error::NotFound(t!(errors.service_account))) };
     of_rows((account, member))
 }
 
-/// Each with its row among members.
+/// Selects an organization's service accounts, each with its row in `members`.
 fn of(organization: OrganizationId) -> SelectTwo<service_accounts::Entity, members::Entity> {
     use service_accounts::{Column, Entity};
     let member = Entity::belongs_to(members::Entity).from(Column::MemberId).to(members::Column::Id);
@@ -109,7 +103,7 @@ fn of_rows((account, member): (service_accounts::Model, members::Model)) -> Resu
     })
 }
 
-/// The service accounts among these rows, with what they may do.
+/// Loads the service accounts among these member rows, with their permissions.
 pub(super) async fn read(
     tx: &Tx,
     organization: OrganizationId,

@@ -1,4 +1,5 @@
-//! Browser sessions. The database holds a hash of each id, so that its readers can't sign in with one.
+//! Stores browser sessions. Only a hash of each session id is stored, so read access to the database isn't enough to
+//! log in.
 
 use super::{Tx, entities::web_sessions};
 use crate::{Error, secret};
@@ -7,20 +8,20 @@ use governance::ids::LoginId;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set, TryInsertResult};
 
-/// A session as it is kept.
+/// A stored browser session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// The hash of the id that the browser has ([`key`]).
+    /// The hash of the browser's session id (see [`key`]).
     pub key: String,
-    /// Whose it is, once somebody has logged in.
+    /// The session's login, once someone has logged in.
     pub login: Option<LoginId>,
-    /// What the web layer keeps in it.
+    /// The web layer's serialized session data.
     pub data: Vec<u8>,
     pub created_at: Timestamp,
     pub expires_at: Timestamp,
 }
 
-/// What a session with this id is kept under.
+/// Hashes a session id into the key that the session is stored under.
 pub fn key(id: &str) -> String {
     secret::fingerprint(id)
 }
@@ -37,7 +38,7 @@ impl From<web_sessions::Model> for Record {
     }
 }
 
-/// Adds a session; false where the id is taken.
+/// Inserts a session. Returns `false` if the id is taken.
 pub async fn insert(tx: &Tx, record: &Record) -> Result<bool, Error> {
     let row = web_sessions::ActiveModel {
         id: Set(record.key.clone()),
@@ -50,13 +51,13 @@ pub async fn insert(tx: &Tx, record: &Record) -> Result<bool, Error> {
     Ok(matches!(result, TryInsertResult::Inserted(1)))
 }
 
-/// The session, unless it has expired.
+/// Finds an unexpired session by the browser's session id.
 pub async fn find(tx: &Tx, id: &str, now: Timestamp) -> Result<Option<Record>, Error> {
     let query = web_sessions::Entity::find_by_id(key(id)).filter(web_sessions::Column::ExpiresAt.gt(now));
     Ok(query.one(&**tx).await?.map(Record::from))
 }
 
-/// Changes a session that is still there, but never when it was created.
+/// Updates a session if it still exists. Never changes its creation time.
 pub async fn update(tx: &Tx, record: &Record) -> Result<(), Error> {
     web_sessions::Entity::update_many()
         .col_expr(web_sessions::Column::LoginId, Expr::value(record.login.map(|id| id.0)))
@@ -68,19 +69,18 @@ pub async fn update(tx: &Tx, record: &Record) -> Result<(), Error> {
     Ok(())
 }
 
-/// Ends a session.
 pub async fn delete(tx: &Tx, id: &str) -> Result<(), Error> {
     web_sessions::Entity::delete_by_id(key(id)).exec(&**tx).await?;
     Ok(())
 }
 
-/// Removes what has expired; tells how many there were.
+/// Deletes expired sessions, and returns the number deleted.
 pub async fn delete_expired(tx: &Tx, now: Timestamp) -> Result<u64, Error> {
     let expired = web_sessions::Entity::delete_many().filter(web_sessions::Column::ExpiresAt.lte(now));
     Ok(expired.exec(&**tx).await?.rows_affected)
 }
 
-/// Ends every session of a login but the one to keep.
+/// Deletes all sessions of a login, except the one with the id `keep`.
 pub async fn delete_of(tx: &Tx, login: LoginId, keep: Option<&str>) -> Result<(), Error> {
     let mut query = web_sessions::Entity::delete_many().filter(web_sessions::Column::LoginId.eq(login.0));
     if let Some(keep) = keep {
@@ -90,7 +90,7 @@ pub async fn delete_of(tx: &Tx, login: LoginId, keep: Option<&str>) -> Result<()
     Ok(())
 }
 
-/// Ends the session of a login that is kept under `key`; tells whether there was one.
+/// Deletes a login's session by its stored `key`, and returns whether it existed.
 pub async fn delete_one_of(tx: &Tx, login: LoginId, key: &str) -> Result<bool, Error> {
     let its = web_sessions::Entity::delete_many()
         .filter(web_sessions::Column::Id.eq(key))
@@ -98,7 +98,7 @@ pub async fn delete_one_of(tx: &Tx, login: LoginId, key: &str) -> Result<bool, E
     Ok(its.exec(&**tx).await?.rows_affected > 0)
 }
 
-/// The live sessions of a login, the newest first.
+/// Returns a login's unexpired sessions, the newest first.
 pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<Vec<Record>, Error> {
     let query = web_sessions::Entity::find()
         .filter(web_sessions::Column::LoginId.eq(login.0))

@@ -1,4 +1,4 @@
-//! The one-time address of the first set-up; only the hash of its secret.
+//! Stores the one-time link for the initial setup. Only the hash of its secret is stored.
 
 use super::{Tx, entities::setup_links};
 use crate::Error;
@@ -7,7 +7,7 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, Condition, EntityTrait, PaginatorTrait, QueryFilter, Set};
 use uuid::Uuid;
 
-/// Puts a new link in the place of all older ones.
+/// Inserts a link, and deletes all unused older ones.
 pub async fn replace(tx: &Tx, hash: &str, now: Timestamp, expires_at: Timestamp) -> Result<(), Error> {
     setup_links::Entity::delete_many().filter(setup_links::Column::UsedAt.is_null()).exec(&**tx).await?;
     let row = setup_links::ActiveModel {
@@ -21,12 +21,12 @@ pub async fn replace(tx: &Tx, hash: &str, now: Timestamp, expires_at: Timestamp)
     Ok(())
 }
 
-/// Whether the link can be used now.
+/// Returns whether the link exists, is unused and hasn't expired.
 pub async fn is_open(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
     Ok(setup_links::Entity::find().filter(open(hash, now)).count(&**tx).await? == 1)
 }
 
-/// Uses the link up; tells whether it could be used.
+/// Marks the link as used. Returns `false` if it wasn't usable.
 pub async fn take(tx: &Tx, hash: &str, now: Timestamp) -> Result<bool, Error> {
     let result = setup_links::Entity::update_many()
         .col_expr(setup_links::Column::UsedAt, Expr::value(now))

@@ -1,4 +1,4 @@
-//! Secrets that sign what is sent, which are needed as they are and therefore kept as they are.
+//! Secrets that sign outgoing messages. They are stored unhashed, because signing needs the original value.
 
 use crate::{Error, OrInternal};
 use chrono::TimeDelta;
@@ -9,29 +9,29 @@ use messages::outgoing::WebhookSecret;
 #[derive(Clone, Debug)]
 pub struct Secrets {
     pub current: WebhookSecret,
-    /// The secret before this one, and until when it signs, too.
+    /// The previous secret, and the time until which messages are also signed with it.
     previous: Option<(WebhookSecret, Timestamp)>,
 }
 
 impl Secrets {
-    /// A new secret with none before it.
+    /// Generates a secret, with no previous one.
     pub fn random() -> Self {
         Self { current: WebhookSecret::from_random(&crate::secret::key()), previous: None }
     }
 
-    /// The secrets that sign now: the current one first.
+    /// Returns the secrets to sign with at `now`, the current one first.
     pub fn valid(&self, now: Timestamp) -> Vec<WebhookSecret> {
         let previous = self.previous.iter().filter(|(_, until)| *until > now).map(|(secret, _)| secret);
         std::iter::once(&self.current).chain(previous).cloned().collect()
     }
 
-    /// Until when the secret before the current one signs, where it still does.
+    /// Returns when the previous secret expires, if it's still valid.
     pub fn previous_until(&self, now: Timestamp) -> Option<Timestamp> {
         self.previous.as_ref().map(|(_, until)| *until).filter(|until| *until > now)
     }
 
-    /// Makes a new secret. The one until now signs for some hours more; the one before that is given up at once.
-    /// Gives until when.
+    /// Generates a new secret. The replaced one stays valid for `hours`, and any older one is dropped immediately.
+    /// Returns when the replaced secret expires.
     pub fn rotate(&mut self, hours: u32, now: Timestamp) -> Timestamp {
         let until = now + TimeDelta::hours(hours.into());
         let previous = std::mem::replace(&mut self.current, Self::random().current);
@@ -39,13 +39,12 @@ impl Secrets {
         until
     }
 
-    /// From columns.
     pub(super) fn read(current: &str, previous: Option<&str>, until: Option<Timestamp>) -> Result<Self, Error> {
         let secret = |text: &str| text.parse::<WebhookSecret>().or_internal();
         Ok(Self { current: secret(current)?, previous: previous.map(secret).transpose()?.zip(until) })
     }
 
-    /// To columns: the current one, the previous one, and until when that signs.
+    /// Returns the current secret, the previous secret and the previous secret's expiry.
     pub(super) fn columns(&self) -> (String, Option<String>, Option<Timestamp>) {
         let previous = self.previous.as_ref();
         (

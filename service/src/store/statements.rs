@@ -1,4 +1,4 @@
-//! Where the statements of a [`Tx`](super::Tx) go.
+//! Routes the statements of a [`Tx`](super::Tx) to a database transaction or to the connection pool.
 
 use super::outage::again_if_broken;
 use async_trait::async_trait;
@@ -8,17 +8,17 @@ use sea_orm::{
 };
 use std::sync::Arc;
 
-/// Sends statements to the database.
+/// The connection on which a `Tx` runs its statements.
 #[derive(Debug)]
 pub enum Statements {
-    /// Writers of SQLite share theirs.
+    /// An open transaction. On SQLite, several writers can share it.
     InTransaction(Arc<DatabaseTransaction>),
-    /// Each on its own. Refuses writes.
+    /// The pool, on which each statement runs without a transaction. Rejects writes.
     Single(DatabaseConnection),
 }
 
 impl Statements {
-    /// The transaction that a write needs.
+    /// Returns the transaction for a write, and fails if there is none.
     fn transaction(&self) -> Result<&DatabaseTransaction, DbErr> {
         match self {
             Self::InTransaction(transaction) => Ok(transaction),
@@ -63,12 +63,12 @@ impl ConnectionTrait for Statements {
     }
 }
 
-/// Sends a query outside a transaction, and once more if its connection to PostgreSQL just broke.
+/// Runs a query outside a transaction, and retries it once if its connection to PostgreSQL broke.
 async fn select<T, F>(statement: Statement, send: impl Fn(Statement) -> F) -> Result<T, DbErr>
 where
     F: Future<Output = Result<T, DbErr>>,
 {
-    // A write with RETURNING is a query, too.
+    // Writes with RETURNING also arrive as queries.
     if !statement.sql.starts_with("SELECT") {
         return Err(no_transaction());
     }
@@ -82,8 +82,8 @@ fn no_transaction() -> DbErr {
     DbErr::Custom("only SELECT can run outside a transaction".to_owned())
 }
 
-/// SQLite parses and plans a statement anew each time if its limit is a bare parameter, and sea-orm gives every query for one
-/// row such a limit. With a sign before it, the prepared statement is used again.
+/// Rewrites `LIMIT ?` to `LIMIT +?`, so that SQLite reuses the prepared statement. With a bare parameter as the limit,
+/// which sea-orm adds to every single-row query, SQLite parses and plans the statement on every run.
 fn reusable(mut statement: Statement) -> Statement {
     if statement.db_backend == DatabaseBackend::Sqlite && statement.sql.contains(" LIMIT ?") {
         statement.sql = statement.sql.replace(" LIMIT ?", " LIMIT +?");

@@ -1,5 +1,5 @@
-//! Requests that ask for the same: which of them a newer one supersedes. What that means is decided in
-//! [`governance::Request`].
+//! Queries for requests with the same action and target, among which a newer one supersedes older ones. The rules are
+//! in [`governance::Request`].
 
 use super::Tx;
 use super::entities::{claims, requests};
@@ -13,8 +13,8 @@ use sea_orm::sea_query::{Expr, JoinType, Query, SelectStatement, SubQueryStateme
 use sea_orm::{ColumnTrait, EntityTrait, ExprTrait, Order, QueryFilter, QueryOrder, QueryResult, QuerySelect, Select};
 use uuid::Uuid;
 
-/// Loads the pending requests that ask for the same as a new one, by number: all of them, or only the newest. The organization
-/// must be locked.
+/// Loads the pending requests that `new` supersedes: all of them in order of number if they are to be cancelled, or
+/// only the newest if they are to be marked. The organization must be locked.
 pub async fn older(
     tx: &Tx,
     organization: OrganizationId,
@@ -31,7 +31,7 @@ pub async fn older(
         Superseding::Cancel => waiting.order_by_asc(requests::Column::Number),
     };
     let rows = rows.all(&**tx).await?;
-    // One statement for each is little beside what is then written for it.
+    // One query per request is cheap compared with the writes that follow.
     let mut loaded = Vec::with_capacity(rows.len());
     for row in rows {
         loaded.push(of_row(tx, row, now).await?);
@@ -39,7 +39,7 @@ pub async fn older(
     Ok(loaded)
 }
 
-/// What [`older`] looks for.
+/// Builds the query for [`load_superseded`].
 pub fn select_older(
     organization: OrganizationId,
     aim: String,
@@ -54,8 +54,8 @@ pub fn select_older(
         .filter(requests::Column::Deadline.gt(now))
 }
 
-/// The newest request for the same that was claimed since this one was approved, and did not fail, by id and number.
-/// Asks nothing for a request that this cannot put out of date.
+/// Returns the id and number of the newest request with the same action and target that was claimed since `request` was
+/// approved, and didn't fail. Skips the query if `request` can't become outdated.
 pub(super) async fn ran_since(
     tx: &Tx,
     organization: OrganizationId,
@@ -85,7 +85,7 @@ pub(super) async fn ran_since(
     row.map(|(id, number)| Ok((RequestId(id), u64::try_from(number).or_internal()?))).transpose()
 }
 
-/// Adds the newest request that stands and asks for the same to a query of requests, for those that are pending.
+/// Extends a query of requests: joins each pending request with the newest request that supersedes it.
 pub(super) fn join_newest(query: &mut SelectStatement, now: Expr) {
     use requests::Column as C;
     let own = |column: C| Expr::col((requests::Entity, column));
@@ -110,7 +110,7 @@ pub(super) fn join_newest(query: &mut SelectStatement, now: Expr) {
         .join_as(JoinType::LeftJoin, requests::Entity, "newer", is_newest);
 }
 
-/// What [`join_newest`] found for a row, by id and number.
+/// Reads the id and number of the request that [`join_superseding_request`] joined to a row.
 pub(super) fn newest_of(row: &QueryResult) -> Result<Option<(RequestId, u64)>, Error> {
     let Some(id): Option<Uuid> = row.try_get_by("newer_id")? else { return Ok(None) };
     let number: i64 = row.try_get_by("newer_number")?;

@@ -1,4 +1,4 @@
-//! Teams and org roles themselves; who is in them and holds them is in [`super::members`].
+//! Stores teams and org roles. [`super::members`] stores their assignment to members.
 
 use super::Tx;
 use super::entities::{org_roles, teams};
@@ -9,10 +9,7 @@ use governance::people::{OrgRole, Team};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 
-/// Adds a team.
-///
-/// # Errors
-/// [`Error::Conflict`] where the name is taken.
+/// Inserts a team. Fails with [`Error::Conflict`] if the name is taken.
 pub async fn insert(tx: &Tx, organization: OrganizationId, team: &Team) -> Result<(), Error> {
     let row =
         teams::ActiveModel { id: Set(team.id.0), organization_id: Set(organization.0), name: Set(team.name.clone()) };
@@ -20,7 +17,6 @@ pub async fn insert(tx: &Tx, organization: OrganizationId, team: &Team) -> Resul
     Ok(())
 }
 
-/// Renames a team.
 pub async fn rename(tx: &Tx, id: TeamId, name: &str) -> Result<(), Error> {
     teams::Entity::update_many()
         .col_expr(teams::Column::Name, Expr::value(name))
@@ -30,16 +26,13 @@ pub async fn rename(tx: &Tx, id: TeamId, name: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Deletes a team; its members stay.
+/// Deletes a team, but not its members.
 pub async fn delete(tx: &Tx, id: TeamId) -> Result<(), Error> {
     teams::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
 }
 
-/// Adds an org role.
-///
-/// # Errors
-/// [`Error::Conflict`] where the name is taken.
+/// Fails with [`Error::Conflict`] if the name is taken.
 pub async fn insert_role(tx: &Tx, organization: OrganizationId, role: &OrgRole) -> Result<(), Error> {
     let row = org_roles::ActiveModel {
         id: Set(role.id.0),
@@ -52,7 +45,7 @@ pub async fn insert_role(tx: &Tx, organization: OrganizationId, role: &OrgRole) 
     Ok(())
 }
 
-/// Changes the name and the permissions of an org role.
+/// Updates an org role's name and permissions.
 pub async fn update_role(tx: &Tx, role: &OrgRole) -> Result<(), Error> {
     org_roles::Entity::update_many()
         .col_expr(org_roles::Column::Name, Expr::value(role.name.as_str()))
@@ -63,7 +56,6 @@ pub async fn update_role(tx: &Tx, role: &OrgRole) -> Result<(), Error> {
     Ok(())
 }
 
-/// Deletes an org role.
 pub async fn delete_role(tx: &Tx, id: OrgRoleId) -> Result<(), Error> {
     org_roles::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())

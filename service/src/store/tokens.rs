@@ -1,4 +1,4 @@
-//! API tokens; only the hashes of their secrets.
+//! Stores API tokens. Only the hashes of their secrets are stored.
 
 use super::entities::{members, tokens};
 use super::prepared::{Prepared, parameter};
@@ -19,7 +19,7 @@ use sea_orm::{
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// A token as it is kept.
+/// A stored API token.
 #[derive(Clone, Debug)]
 pub struct Token {
     pub id: TokenId,
@@ -28,39 +28,39 @@ pub struct Token {
     pub name: String,
     pub prefix: String,
     pub secret_hash: String,
-    /// The hash of the secret before the last rotation, and until when it is taken, too.
+    /// The hash of the secret from before the last rotation, and the time until which it's still accepted.
     pub previous: Option<(String, Timestamp)>,
-    /// When that one was last used since.
+    /// The last use of the previous secret since the rotation.
     pub previous_used_at: Option<Timestamp>,
     pub scopes: Vec<TokenScope>,
     pub created_at: Timestamp,
     pub expires_at: Option<Timestamp>,
     pub last_used_at: Option<Timestamp>,
     pub revoked_at: Option<Timestamp>,
-    /// The jobs that get it for their ID token. It has no secret of its own then.
+    /// The CI jobs that can use this token in exchange for their ID token. Such a token has no secret of its own.
     pub pipeline: Option<TrustedPipeline>,
 }
 
-/// A token by one of its secrets.
+/// The token that a presented secret belongs to.
 #[derive(Clone, Debug)]
 pub struct Opened {
     pub token: Token,
-    /// The name of its owner, who is active.
+    /// The name of the token's owner, who is always active.
     pub owner: String,
-    /// Whether the secret is the one before the last rotation.
+    /// Whether the presented secret is the one from before the last rotation.
     pub previous: bool,
-    /// The names by which the member who started the job is known, where a job has the secret for its ID token.
+    /// The names that identify the member who started the CI job, if a job got the secret for its ID token.
     pub started_by: Option<Vec<String>>,
 }
 
 impl Token {
-    /// Whether it still opens anything.
+    /// Returns whether the token is neither revoked nor expired.
     pub fn usable(&self, now: Timestamp) -> bool {
         self.revoked_at.is_none() && self.expires_at.is_none_or(|at| at > now)
     }
 
-    /// How the doors show it at an instant: with the end and the last use of the previous secret while that one still
-    /// opens something.
+    /// Builds the token's view. Includes the previous secret's expiry and last use only while that secret is still
+    /// valid.
     pub fn view(self, roster: &Roster, now: Timestamp) -> TokenView {
         let usable = self.usable(now);
         let previous_until = self.previous.map(|(_, until)| until).filter(|until| usable && *until > now);
@@ -100,10 +100,7 @@ fn of_row(row: tokens::Model) -> Result<Token, Error> {
     })
 }
 
-/// Adds a token.
-///
-/// # Errors
-/// [`Error::Conflict`] where the secret is in use.
+/// Fails with [`Error::Conflict`] if the secret is already in use.
 pub async fn insert(tx: &Tx, token: &Token) -> Result<(), Error> {
     let row = tokens::ActiveModel {
         id: Set(token.id.0),
@@ -126,7 +123,7 @@ pub async fn insert(tx: &Tx, token: &Token) -> Result<(), Error> {
     Ok(())
 }
 
-/// The tokens of an organization, the newest first.
+/// Returns an organization's tokens, the newest first.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Token>, Error> {
     let query = tokens::Entity::find()
         .filter(tokens::Column::OrganizationId.eq(organization.0))
@@ -134,7 +131,6 @@ pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Token>, E
     query.all(&**tx).await?.into_iter().map(of_row).collect()
 }
 
-/// The tokens of an organization that are not revoked.
 pub(super) async fn read_unrevoked(tx: &Tx, organization: OrganizationId) -> Result<BTreeSet<TokenId>, Error> {
     let ids: Vec<Uuid> = tokens::Entity::find()
         .select_only()
@@ -147,7 +143,7 @@ pub(super) async fn read_unrevoked(tx: &Tx, organization: OrganizationId) -> Res
     Ok(ids.into_iter().map(TokenId).collect())
 }
 
-/// The tokens of a member that can be used now, the newest first.
+/// Returns a member's usable tokens, the newest first.
 pub async fn usable_of(
     tx: &Tx,
     organization: OrganizationId,
@@ -162,7 +158,6 @@ pub async fn usable_of(
     Ok(all.into_iter().filter(|token| token.usable(now)).collect())
 }
 
-/// The names of tokens.
 pub async fn names(
     tx: &Tx,
     organization: OrganizationId,
@@ -180,22 +175,19 @@ pub async fn names(
     Ok(rows.into_iter().map(|(id, name)| (TokenId(id), name)).collect())
 }
 
-/// When a token was last used, to the minute; `None` where it never was.
+/// Returns when a token was last used, accurate to a minute, or `None` if it never was.
 pub async fn last_used(tx: &Tx, id: TokenId) -> Result<Option<Timestamp>, Error> {
     let token = tokens::Entity::find_by_id(id.0).one(&**tx).await?;
     Ok(token.and_then(|token| token.last_used_at))
 }
 
-/// One token, locked for a change.
-///
-/// # Errors
-/// [`Error::NotFound`] also for another organization's.
+/// Loads and locks a token for an update.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: TokenId) -> Result<Token, Error> {
     let query = tokens::Entity::find_by_id(id.0).filter(tokens::Column::OrganizationId.eq(organization.0));
     of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.token)))?)
 }
 
-/// The token with a secret of this hash, with one before the last rotation that is still taken, or with one that a job has.
+/// Finds a token by the hash of its current secret, of its still valid previous secret, or of a CI job's secret.
 pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<Opened>, Error> {
     use tokens::Column as C;
     static CURRENT: Prepared =
@@ -213,17 +205,17 @@ pub async fn by_hash(tx: &Tx, hash: &str, now: Timestamp) -> Result<Option<Opene
     Ok(found.map(|(token, owner)| Opened { token, owner, previous: false, started_by: Some(started_by) }))
 }
 
-/// The token of an active member or service account that meets a condition, with the owner's name.
+/// Finds a matching token of an active member or service account, and returns it with the owner's name.
 async fn one_of_active(tx: &Tx, which: Condition) -> Result<Option<(Token, String)>, Error> {
     tx.query_one(&of_active().filter(which).into_query()).await?.as_ref().map(with_owner).transpose()
 }
 
-/// A row of [`of_active`].
+/// Parses a row of [`select_with_active_owner`].
 fn with_owner(row: &QueryResult) -> Result<(Token, String), Error> {
     Ok((of_row(tokens::Model::from_query_result(row, "")?)?, row.try_get_by("owner_name")?))
 }
 
-/// Each token with the name of its owner, who is active.
+/// Selects the tokens whose owner is active, with the owner's name.
 fn of_active() -> Select<tokens::Entity> {
     let owner = tokens::Entity::belongs_to(members::Entity).from(tokens::Column::OwnerId).to(members::Column::Id);
     tokens::Entity::find()
@@ -232,13 +224,14 @@ fn of_active() -> Select<tokens::Entity> {
         .filter(members::Column::Active.eq(true))
 }
 
-/// The tokens of all organizations that jobs get for their ID tokens, with the names of the service accounts.
+/// Returns the unrevoked tokens that CI jobs can get for their ID tokens, in all organizations, each with the name of
+/// its service account.
 pub async fn of_pipelines(tx: &Tx) -> Result<Vec<(Token, String)>, Error> {
     let query = of_active().filter(tokens::Column::Pipeline.is_not_null()).filter(tokens::Column::RevokedAt.is_null());
     tx.query_all(&query.into_query()).await?.iter().map(with_owner).collect()
 }
 
-/// Writes the secrets of a token, since when the previous one is used, and its expiry.
+/// Stores a rotated token's secrets and expiry, and the last use of its previous secret.
 pub async fn rotated(tx: &Tx, token: &Token) -> Result<(), Error> {
     let (hash, until) = token.previous.clone().unzip();
     let row = tokens::ActiveModel {
@@ -255,7 +248,6 @@ pub async fn rotated(tx: &Tx, token: &Token) -> Result<(), Error> {
     Ok(())
 }
 
-/// Ends a token.
 pub async fn revoke(tx: &Tx, id: TokenId, now: Timestamp) -> Result<(), Error> {
     tokens::Entity::update_many()
         .col_expr(tokens::Column::RevokedAt, Expr::value(now))
@@ -265,7 +257,8 @@ pub async fn revoke(tx: &Tx, id: TokenId, now: Timestamp) -> Result<(), Error> {
     Ok(())
 }
 
-/// Notes a use, unless one was noted less than `pause` ago; also that it was by the `previous` secret.
+/// Updates the token's last use, unless the stored one is less than `min_interval` old. With `is_previous_secret`, also
+/// updates the last use of the previous secret.
 pub async fn used(tx: &Tx, id: TokenId, previous: bool, now: Timestamp, pause: TimeDelta) -> Result<(), Error> {
     use tokens::Column as C;
     let noted = if previous { vec![C::LastUsedAt, C::PreviousUsedAt] } else { vec![C::LastUsedAt] };

@@ -1,4 +1,4 @@
-//! A transaction, and the check of permissions that every verb makes in it.
+//! The database transaction, and the permission check that every operation makes in it.
 
 use super::cache::{Caches, FactsCache};
 use super::cancellation::run_to_completion;
@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Instant;
 use uuid::Uuid;
 
-/// One transaction. Dropped without [`Tx::commit`], it never happened. What only reads can be shared.
+/// A database transaction. Dropping it without [`Tx::commit`] rolls it back. Read-only transactions can be shared.
 #[derive(Debug)]
 pub struct Tx(Arc<Inner>);
 
@@ -23,30 +23,29 @@ pub struct Tx(Arc<Inner>);
 struct Inner {
     statements: Statements,
     began: Instant,
-    /// On SQLite, this process's turn to write. It ends after the transaction.
+    /// On SQLite, this writer's turn in the group commit. It's dropped after the transaction.
     turn: Option<Turn>,
     changes: Changes,
-    /// The organizations of which there is something new to see.
+    /// The organizations whose subscribers are notified after the commit.
     changed: Mutex<BTreeSet<OrganizationId>>,
-    /// Whether what is told is mailed, too.
+    /// Whether notifications are also emailed.
     mails: bool,
     caches: Caches,
-    /// Whether all its statements see the same state, but for what it changes itself.
+    /// Whether all statements see the same database state, apart from the transaction's own writes.
     sees_one_state: bool,
-    /// What it saw of organizations, where it changes nothing.
+    /// The snapshots of the organizations that this transaction has read, and isn't changing.
     snapshots: Mutex<BTreeMap<Uuid, Snapshot>>,
-    /// The caller's organization as it was when [`Store::write_as`] locked it.
+    /// The caller's organization at the time when [`Store::write_as`] locked it.
     locked: OnceLock<Snapshot>,
     reads: bool,
-    /// The page that writes in it, if one does.
+    /// The shared read transaction of the page render that makes this write, if any. The commit resets it.
     page: Option<Page>,
 }
 
-/// What a transaction is for.
 #[derive(Debug)]
 pub(super) enum Purpose {
     Read,
-    /// On SQLite, with this process's turn to write.
+    /// On SQLite, holds the writer's turn in the group commit.
     Write(Option<Turn>),
 }
 
@@ -68,17 +67,17 @@ impl Tx {
             snapshots: Mutex::default(),
             locked: OnceLock::new(),
             reads,
-            // A page holds what it reads in, which must not hold the page in turn.
+            // A page owns its read transaction, so a reference back to the page would be a cycle.
             page: store.page.clone().filter(|_| !reads),
         }))
     }
 
-    /// The same transaction for another reader.
+    /// Returns another handle to the same transaction, for another reader.
     pub(super) fn share(&self) -> Self {
         Self(self.0.clone())
     }
 
-    /// When it began. It sees everything that was committed before.
+    /// Returns when the transaction began. It sees everything that was committed before then.
     pub(super) fn began(&self) -> Instant {
         self.0.began
     }
@@ -92,26 +91,26 @@ impl Tx {
         self.0.reads.then_some(&self.0.caches).ok_or_else(|| Error::internal("a write transaction used a read cache"))
     }
 
-    /// Whether nobody else's commit can come between two of its statements.
+    /// Returns `true` if no other commit can become visible between two of this transaction's statements.
     pub(super) fn sees_one_state(&self) -> bool {
         self.0.sees_one_state
     }
 
-    /// What it saw of an organization before, if that cannot be otherwise by now.
+    /// Returns the organization's snapshot, if this transaction has cached one that can't be stale.
     pub(super) fn snapshot(&self, organization: OrganizationId) -> Option<Snapshot> {
         let snapshots = self.0.snapshots.lock().unwrap_or_else(PoisonError::into_inner);
         snapshots.get(&organization.0).cloned()
     }
 
-    /// Notes what it saw, where it changes nothing.
+    /// Caches a snapshot, but only in a read-only transaction.
     pub(super) fn keep_snapshot(&self, snapshot: &Snapshot) {
         if self.0.reads {
             self.hold_snapshot(snapshot);
         }
     }
 
-    /// Notes what it saw of an organization that it has locked. Until [`Tx::release_snapshots`] it changes none of what
-    /// decisions depend on besides requests.
+    /// Caches the snapshot of a locked organization. Until [`Tx::clear_snapshots`], the transaction must not change any
+    /// data that decisions depend on, other than requests.
     pub(super) fn hold_snapshot(&self, snapshot: &Snapshot) {
         let mut snapshots = self.0.snapshots.lock().unwrap_or_else(PoisonError::into_inner);
         snapshots.insert(snapshot.row.id, snapshot.clone());
@@ -122,44 +121,41 @@ impl Tx {
         self.0.locked.get().filter(|snapshot| snapshot.row.id == organization.0)
     }
 
-    /// Forgets what it saw: it begins to change that.
+    /// Drops the cached snapshots. Call it before changing the data that they hold.
     pub(crate) fn release_snapshots(&self) {
         self.0.snapshots.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }
 
-    /// Whether it changes nothing.
     pub(super) fn reads(&self) -> bool {
         self.0.reads
     }
 
-    /// Whether what is told is mailed, too: whether the configuration names a mail server.
+    /// Returns whether notifications are also emailed, which requires a configured mail server.
     pub(super) fn mails(&self) -> bool {
         self.0.mails
     }
 
-    /// Notes that there is something new to see of an organization: in its log, or for one of its members.
+    /// Marks an organization's audit log or notifications as changed, so that the commit notifies its subscribers.
     pub(super) fn changed(&self, organization: OrganizationId) {
         self.0.changed.lock().unwrap_or_else(PoisonError::into_inner).insert(organization);
     }
 
-    /// Makes it last, and tells those who follow the organizations of which there is something new.
-    ///
-    /// # Errors
-    /// The database cannot keep it; then nothing happened. An internal error if no transaction was begun.
+    /// Commits, and notifies the subscribers of changed organizations. Fails with an internal error if no transaction
+    /// was begun.
     pub async fn commit(self) -> Result<(), Error> {
         // Only readers share a transaction.
         let Some(Inner { statements, turn, changes, changed, page, .. }) = Arc::into_inner(self.0) else {
             return Ok(());
         };
         let Statements::InTransaction(transaction) = statements else {
-            return Err(Error::internal("a commit without a transaction"));
+            return Err(Error::internal("failed to commit: no transaction was begun"));
         };
         let changed = changed.into_inner().unwrap_or_else(PoisonError::into_inner);
         if let Some(turn) = turn {
             drop(transaction);
             turn.end(changed).await?;
         } else {
-            let transaction = Arc::into_inner(transaction).ok_or_else(|| Error::internal("a transaction is in use"))?;
+            let transaction = Arc::into_inner(transaction).ok_or_else(|| Error::internal("failed to commit: the transaction is still in use"))?;
             run_to_completion(async move {
                 let committed = transaction.commit().await;
                 committed.map(|()| changed.into_iter().for_each(|organization| changes.committed(organization)))
@@ -167,28 +163,27 @@ impl Tx {
             .await?;
         }
         if let Some(page) = page {
-            // Another part of it may have read meanwhile. What the page reads from now on, it reads after this.
+            // Another part of the page might have begun reading meanwhile. Drop that transaction, so that later reads
+            // see this commit.
             *page.lock().await = None;
         }
         Ok(())
     }
 
-    /// Checks that the caller is an active member who holds the permission now, and that the token
-    /// in use, if any, has the scope for it.
+    /// Checks that the caller is an active member who has the permission now, and that their token, if any, has the
+    /// scope for it.
     ///
-    /// # Errors
-    /// [`Error::Unauthenticated`] for the deactivated, [`Error::Forbidden`],
+    /// Fails with [`Error::Unauthenticated`] for a deactivated member, and otherwise with [`Error::Forbidden`] or
     /// [`Error::TokenForbidden`].
     pub async fn authorize(&self, caller: &Caller, needed: Permission) -> Result<(), Error> {
         caller.scope_for(needed)?;
         if self.permissions(caller).await?.contains(&needed) { Ok(()) } else { Err(Error::Forbidden(needed)) }
     }
 
-    /// Returns the caller's permissions. In a transaction that writes, they are those from when the organization was locked.
+    /// Returns the caller's permissions. A write transaction returns those from when it locked the organization, and
+    /// must have begun with [`Store::write_as`].
     ///
-    /// # Errors
-    /// [`Error::Unauthenticated`] where the caller is no active member or service account any more, or the token in use
-    /// was revoked. An internal error in a write that didn't begin with [`Store::write_as`].
+    /// Fails with [`Error::Unauthenticated`] if the caller is no longer active, or their token was revoked.
     pub async fn permissions(&self, caller: &Caller) -> Result<BTreeSet<Permission>, Error> {
         let Snapshot { facts, .. } = if self.reads() {
             snapshot(self, caller.organization).await.map_err(unauthenticated_if_missing)?
@@ -202,11 +197,8 @@ impl Tx {
 }
 
 impl Store {
-    /// Begins a write for a caller: locks their organization, then checks that they can still act. A revocation needs the same
-    /// lock, so it's either seen here or comes after the commit. No other write can authorize a caller.
-    ///
-    /// # Errors
-    /// As [`Store::write`]; [`Error::Unauthenticated`].
+    /// Begins a write for a caller: locks their organization, then checks that they can still act. A revocation needs
+    /// the same lock, so it's either seen here or comes after the commit. No other write can authorize a caller.
     pub async fn write_as(&self, caller: &Caller) -> Result<Tx, Error> {
         let tx = self.write().await?;
         let snapshot = snapshot_for_change(&tx, caller.organization).await.map_err(unauthenticated_if_missing)?;

@@ -1,4 +1,4 @@
-//! Queries of the watcher that wakes long polls.
+//! Queries for the watcher that wakes up long polls.
 
 use super::entities::{events, organizations};
 use super::{CHUNK, Tx};
@@ -7,7 +7,7 @@ use governance::ids::{OrganizationId, RequestId};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
 
-/// How far an organization's log and facts have advanced.
+/// An organization's latest event sequence number and facts version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Position {
     pub sequence: i64,

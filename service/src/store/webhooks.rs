@@ -1,4 +1,4 @@
-//! Webhooks with their secrets, which are needed to sign and therefore kept as they are.
+//! Stores webhooks. Their secrets are stored unhashed, because signing needs the original value.
 
 use super::entities::{deliveries, webhooks};
 use super::signing::Secrets;
@@ -15,7 +15,6 @@ use sea_orm::{
 use std::collections::BTreeMap;
 use webhooks::Column as C;
 
-/// A webhook as it is kept.
 #[derive(Clone, Debug)]
 pub struct Webhook {
     pub id: WebhookId,
@@ -26,22 +25,22 @@ pub struct Webhook {
     pub events: EventFilter,
     pub secrets: Secrets,
     pub enabled: bool,
-    /// Why Countersign itself disabled it.
+    /// The reason, if Countersign itself disabled the webhook.
     pub disabled_because: Option<String>,
     pub created_at: Timestamp,
-    /// Until when nothing is sent to it.
+    /// The time until which nothing is sent to the webhook.
     pub paused_until: Option<Timestamp>,
     pub cdevents: CdEventsVersion,
     pub chat: Chat,
 }
 
 impl Webhook {
-    /// The chat program that reads what is sent.
+    /// Returns the chat application that receives the webhook's messages.
     pub fn program(&self) -> Result<Chat, Error> {
         self.url.parse().map(|url: Endpoint| self.chat.at(&url)).or_internal()
     }
 
-    /// The address as it is shown: of a Slack webhook the host alone, since the rest is a secret.
+    /// Returns the URL to show to users. For a Slack webhook, that's only the host, because the rest is a secret.
     pub fn shown_url(&self) -> String {
         match self.format {
             Format::Standard => self.url.clone(),
@@ -90,56 +89,43 @@ fn to_row(webhook: &Webhook) -> Result<webhooks::Model, Error> {
     })
 }
 
-/// Adds a webhook.
-///
-/// # Errors
-/// [`Error::Conflict`] where another one has its name.
+/// Fails with [`Error::Conflict`] if the name is taken.
 pub async fn insert(tx: &Tx, webhook: &Webhook) -> Result<(), Error> {
     to_row(webhook)?.into_active_model().insert(&**tx).await?;
     Ok(())
 }
 
-/// Writes a webhook that is there already, and was locked.
-///
-/// # Errors
-/// [`Error::Conflict`] where another one has its name.
+/// Updates a webhook, which must be locked. Fails with [`Error::Conflict`] if the name is taken.
 pub async fn update(tx: &Tx, webhook: &Webhook) -> Result<(), Error> {
     to_row(webhook)?.into_active_model().reset_all().update(&**tx).await?;
     Ok(())
 }
 
-/// Removes a webhook with all that was on its way to it.
+/// Deletes a webhook with all its deliveries.
 pub async fn delete(tx: &Tx, id: WebhookId) -> Result<(), Error> {
     webhooks::Entity::delete_by_id(id.0).exec(&**tx).await?;
     Ok(())
 }
 
-/// The webhooks of an organization, by name.
+/// Returns an organization's webhooks, sorted by name.
 pub async fn list(tx: &Tx, organization: OrganizationId) -> Result<Vec<Webhook>, Error> {
     let query = webhooks::Entity::find().filter(C::OrganizationId.eq(organization.0)).order_by_asc(C::Name);
     query.all(&**tx).await?.into_iter().map(of_row).collect()
 }
 
-/// One webhook.
-///
-/// # Errors
-/// [`Error::NotFound`] also for another organization's.
 pub async fn show(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Result<Webhook, Error> {
     let query = webhooks::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
     of_row(query.one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
 }
 
-/// One webhook, locked for a change.
-///
-/// # Errors
-/// As [`show`].
+/// Loads and locks a webhook for an update.
 pub async fn lock(tx: &Tx, organization: OrganizationId, id: WebhookId) -> Result<Webhook, Error> {
     let query = webhooks::Entity::find_by_id(id.0).filter(C::OrganizationId.eq(organization.0));
     of_row(query.lock_exclusive().one(&**tx).await?.ok_or(Error::NotFound(t!(errors.webhook)))?)
 }
 
-/// One webhook of any organization, to send to; `None` where it is paused or gone. `alone`: locked, so that one process sends
-/// and the others pass over it.
+/// Finds a webhook to send to, in any organization. Returns `None` if it's paused or deleted. With `exclusive`, locks
+/// the webhook, so that one process sends and the others skip it.
 pub async fn ready(tx: &Tx, id: WebhookId, now: Timestamp, alone: bool) -> Result<Option<Webhook>, Error> {
     let ready = Condition::any().add(C::PausedUntil.is_null()).add(C::PausedUntil.lte(now));
     let mut query = webhooks::Entity::find_by_id(id.0).filter(ready);
@@ -149,13 +135,14 @@ pub async fn ready(tx: &Tx, id: WebhookId, now: Timestamp, alone: bool) -> Resul
     query.one(&**tx).await?.map(of_row).transpose()
 }
 
-/// Locks a webhook for [`pause`], before any of its deliveries: who changes it does so, too. Gives until when it is paused.
+/// Locks a webhook for [`pause`], and returns the end of its current pause. Call it before locking any of its
+/// deliveries, which is the order that updates use.
 pub async fn hold(tx: &Tx, id: WebhookId) -> Result<Option<Timestamp>, Error> {
     let row = webhooks::Entity::find_by_id(id.0).lock(LockType::NoKeyUpdate).one(&**tx).await?;
     Ok(row.and_then(|row| row.paused_until))
 }
 
-/// Sends nothing to a webhook until an instant, or ends its pause.
+/// Pauses a webhook until `until`, or resumes it if `until` is `None`.
 pub async fn pause(tx: &Tx, id: WebhookId, until: Option<Timestamp>) -> Result<(), Error> {
     webhooks::Entity::update_many()
         .col_expr(C::PausedUntil, Expr::value(until))
@@ -165,7 +152,7 @@ pub async fn pause(tx: &Tx, id: WebhookId, until: Option<Timestamp>) -> Result<(
     Ok(())
 }
 
-/// The ids of enabled webhooks with what they want, for what happens to an organization.
+/// Loads the ids and event filters of an organization's enabled webhooks.
 pub(super) async fn read_wanting(
     tx: &Tx,
     organization: OrganizationId,
@@ -181,7 +168,7 @@ pub(super) async fn read_wanting(
     rows.into_iter().map(|(id, events)| Ok((WebhookId(id), json::read(&events)?))).collect()
 }
 
-/// How many deliveries of each webhook are in a state.
+/// Counts each webhook's deliveries in `state`.
 pub async fn count(
     tx: &Tx,
     organization: OrganizationId,

@@ -1,5 +1,5 @@
-//! The wrong codes that were entered for logins. They are kept among the one-time links: like these, they expire, and end with
-//! the login's password.
+//! Records wrong second-factor codes per login. They share the table of one-time links, because they also expire, and
+//! are deleted when the login's password changes.
 
 use super::{Tx, entities::account_links};
 use crate::Error;
@@ -9,18 +9,17 @@ use governance::ids::LoginId;
 use sea_orm::{ActiveModelTrait, ColumnTrait, EntityTrait, QueryFilter, Set};
 use uuid::Uuid;
 
-/// What they are kept as. No link has this purpose.
+/// The `purpose` that marks these rows. No real link uses it.
 const PURPOSE: &str = "wrong-code";
 
-/// Those of a login that count.
+/// A summary of a login's unexpired wrong codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WrongCodes {
     pub count: usize,
-    /// Whether the login's holder was mailed about one of them.
+    /// Whether the user was emailed about any of the wrong codes.
     pub mailed: bool,
 }
 
-/// Those of a login that haven't expired.
 pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<WrongCodes, Error> {
     let query = account_links::Entity::find()
         .filter(C::LoginId.eq(login.0))
@@ -30,7 +29,7 @@ pub async fn of_login(tx: &Tx, login: LoginId, now: Timestamp) -> Result<WrongCo
     Ok(WrongCodes { count: rows.len(), mailed: rows.iter().any(|row| row.email.is_some()) })
 }
 
-/// Adds one that counts until an instant, with the address that is mailed about it, if one is.
+/// Records a wrong code that counts until `until`. `mailed_to` is the address that is warned about it, if any.
 pub async fn insert(
     tx: &Tx,
     login: LoginId,
@@ -43,7 +42,7 @@ pub async fn insert(
         id: Set(id),
         login_id: Set(login.0),
         purpose: Set(PURPOSE.to_owned()),
-        // It has no secret, and no secret has this hash.
+        // The row has no secret. No secret hashes to an id, so it can't be used as a link.
         secret_hash: Set(id.to_string()),
         email: Set(mailed_to),
         made_by: Set(None),

@@ -1,17 +1,16 @@
-//! Who the bearer of a secret is.
+//! Authenticates API calls by their bearer token.
 
 use crate::store::tokens::{self, Opened};
 use crate::{Caller, Error, System, TokenCaller, secret};
 use chrono::TimeDelta;
 
-/// How often a secret's last use is noted at most.
+/// The minimum time between two updates of a secret's last use.
 const PAUSE: TimeDelta = TimeDelta::minutes(1);
 
-/// On whose behalf the bearer of a secret acts.
+/// Returns the caller that a token's secret acts for.
 ///
-/// # Errors
-/// [`Error::Unauthenticated`] where the token is unknown, expired or revoked, or its owner is not
-/// active; [`Error::RateLimited`].
+/// Fails with [`Error::Unauthenticated`] if the token is unknown, expired or revoked, or its owner is inactive. Fails
+/// with [`Error::RateLimited`] if the token has exceeded its rate limit.
 #[tracing::instrument(skip_all)]
 pub async fn authenticate(system: &System, secret: &str) -> Result<Caller, Error> {
     let now = system.now();

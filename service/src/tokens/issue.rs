@@ -1,4 +1,4 @@
-//! Issuing an API token.
+//! Issues API tokens.
 
 use super::{keep, secret, token};
 use crate::store::idempotency::{once, recall, remember};
@@ -9,12 +9,10 @@ use governance::wire::directory::{TokenBody, TokenIssued, TokenScope};
 use governance::{FieldErrors, Permission, Timestamp};
 use std::collections::BTreeSet;
 
-/// Issues a token of the caller.
+/// Issues a token that the caller owns.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`TokenBody`]; a missing permission;
-/// [`Error::TokenForbidden`] where a token asks for more scopes than its own, or for a longer life;
-/// [`Error::Conflict`] where the key issued one before, since its secret can't be shown again.
+/// Fails with [`Error::TokenForbidden`] if the calling token requests more scopes or a later expiry than its own. Fails
+/// with [`Error::Conflict`] if the idempotency key already issued a token, because its secret can't be shown again.
 #[tracing::instrument(skip_all)]
 pub async fn issue(
     system: &System,
@@ -54,17 +52,15 @@ pub async fn issue(
     .await
 }
 
-/// In how many days a token may expire.
+/// Checks that a token's lifetime is between 1 and 3,650 days.
 pub(crate) fn check_life(errors: &mut FieldErrors, days: Option<i64>) {
     if days.is_some_and(|days| !(1..=3650).contains(&days)) {
         errors.add("expiresInDays", t!(tokens.days_range));
     }
 }
 
-/// A token that acts gives out no secret that may more than it may itself, or for longer.
-///
-/// # Errors
-/// [`Error::TokenForbidden`].
+/// Fails with [`Error::TokenForbidden`] if the calling token would hand out a secret with more scopes or a later expiry
+/// than its own.
 pub(crate) async fn no_more_than_caller(
     tx: &Tx,
     caller: &Caller,

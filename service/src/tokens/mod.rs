@@ -1,8 +1,8 @@
-//! API tokens: how pipelines act on behalf of a member.
+//! API tokens, with which pipelines act on behalf of a member.
 //!
-//! A token belongs to the member who issued it, may never do more than they may, only within its
-//! scopes, and never reviews. Its secret is shown once; only its SHA-256 is kept. The last six
-//! characters are a checksum of the others, by which scanners tell a real token from a made-up one.
+//! A token belongs to the member who issued it. It has at most that member's permissions, is limited to its scopes, and
+//! can never review. Its secret is shown once, and only the SHA-256 hash is stored. The secret's last six characters
+//! are a checksum, which lets secret scanners tell a real token from a made-up one.
 
 mod authenticate;
 mod issue;
@@ -24,10 +24,7 @@ use governance::ids::{MemberId, OrganizationId, TokenId};
 use governance::wire::directory::{TokenScope, TokenView};
 use governance::{Permission, Timestamp};
 
-/// Every token of the organization, the newest first, revoked ones too.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the organization's tokens, including revoked ones, the newest first.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Error> {
     let tx = system.store.read().await?;
@@ -38,10 +35,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<TokenView>, Er
     Ok(all.into_iter().map(|token| token.view(&roster, now)).collect())
 }
 
-/// Revokes a token for good. One that is revoked already stays so.
-///
-/// # Errors
-/// A missing permission, [`Error::NotFound`].
+/// Revokes a token permanently. Does nothing if it's already revoked.
 #[tracing::instrument(skip_all)]
 pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(), Error> {
     let tx = system.store.write_as(caller).await?;
@@ -55,7 +49,7 @@ pub async fn revoke(system: &System, caller: &Caller, id: TokenId) -> Result<(),
     tx.commit().await
 }
 
-/// The first token of a new installation: all scopes, no expiry, a given secret.
+/// Creates the first token of a new installation from a given secret, with all scopes and no expiry.
 pub(crate) async fn bootstrap(
     tx: &Tx,
     system: &System,
@@ -68,6 +62,7 @@ pub(crate) async fn bootstrap(
     keep(tx, system, Actor::member(owner), &token).await
 }
 
+/// Inserts a token, and records the event that it was issued.
 pub(crate) async fn keep(tx: &Tx, system: &System, actor: Actor, token: &Token) -> Result<(), Error> {
     tokens::insert(tx, token).await?;
     let scopes = token.scopes.iter().map(|scope| scope.key().to_owned()).collect();

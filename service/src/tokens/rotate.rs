@@ -1,4 +1,4 @@
-//! A new secret for an API token.
+//! Rotates the secret of an API token.
 
 use super::issue::{check_life, no_more_than_caller};
 use super::secret;
@@ -14,16 +14,17 @@ use governance::ids::TokenId;
 use governance::wire::directory::{RotateTokenBody, TokenIssued};
 use governance::{FieldErrors, Permission};
 
-/// Gives a token of the caller a new secret. For a while the previous one opens what it opened, too, so that
-/// no pipeline is refused while it changes over; the one before it is given up at once. Only the member for whom
-/// it acts may rotate a token, since the answer is the power to act for them; for that of a service account, who manages
-/// those.
+/// Replaces a token's secret. The replaced secret stays valid for a while, so that pipelines can switch over. Any older
+/// secret stops working immediately.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`RotateTokenBody`]; a missing permission; [`Error::NotFound`];
-/// [`Error::NotYourToken`] for another member's token; [`Error::TokenForbidden`] where the acting token may less than
-/// the one that is rotated, or for a shorter time; [`Error::Conflict`] where it is revoked or expired, or the key
-/// rotated it before.
+/// Only the owner can rotate a token, because the new secret acts as the owner. A service account's token needs the
+/// permission to manage members instead.
+///
+/// Fails with:
+///
+/// - [`Error::NotYourToken`] for another member's token.
+/// - [`Error::TokenForbidden`] if the calling token has fewer scopes or an earlier expiry than the rotated one.
+/// - [`Error::Conflict`] if the token is revoked, expired or has no secret, or the idempotency key already rotated it.
 #[tracing::instrument(skip_all)]
 pub async fn rotate(
     system: &System,

@@ -1,4 +1,4 @@
-//! Changing a webhook.
+//! Updates a webhook.
 
 use super::{about, checked, view, writing};
 use crate::store::webhooks::Webhook;
@@ -10,11 +10,8 @@ use governance::ids::WebhookId;
 use messages::outgoing::Format;
 use messages::webhooks::{WebhookBody, WebhookView};
 
-/// Changes everything but the format. What waits for a webhook that is disabled is cancelled; what waits when the address
-/// changes goes to the new one.
-///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`WebhookBody`], [`Error::NotFound`], a missing permission.
+/// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
+/// they go to the new URL.
 #[tracing::instrument(skip_all)]
 pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &WebhookBody) -> Result<WebhookView, Error> {
     let tx = writing(system, caller).await?;
@@ -27,11 +24,11 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
         changes.push(t!(webhooks.renamed, before = webhook.name, after = settings.name));
     }
     if webhook.url != settings.endpoint.as_str() || webhook.enabled != settings.enabled {
-        // Who asked to be left alone was the receiver as it was.
+        // The receiver requested the pause under the old settings, so it no longer applies.
         webhook.paused_until = None;
     }
     if webhook.url != settings.endpoint.as_str() {
-        // The path may hold a secret, and the log is kept for ever.
+        // Record only the host, because the path can hold a secret and the audit log is permanent.
         changes.push(t!(webhooks.changed_address, host = settings.endpoint.host()));
     }
     if webhook.events != settings.events {
@@ -69,8 +66,8 @@ pub async fn change(system: &System, caller: &Caller, id: WebhookId, body: &Webh
     Ok(view)
 }
 
-/// The body with the fields that it leaves as they are: the format, and the address of a Slack webhook, which nobody is
-/// shown.
+/// Fills in the fields that an update keeps: the format and, if the body has an empty or masked URL, a Slack webhook's
+/// secret URL. Fails if the body changes the format.
 fn with_kept_fields(webhook: &Webhook, body: &WebhookBody) -> Result<WebhookBody, FieldErrors> {
     if body.format.is_some_and(|format| format != webhook.format) {
         return Err(FieldErrors::one("format", t!(webhooks.format_fixed)));

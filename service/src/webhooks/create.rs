@@ -1,4 +1,4 @@
-//! Making a webhook.
+//! Creates a webhook.
 
 use super::{about, checked, view, writing};
 use crate::store::idempotency::{once, recall};
@@ -10,11 +10,11 @@ use governance::event::Happening;
 use messages::outgoing::Format;
 use messages::webhooks::{WebhookBody, WebhookCreated};
 
-/// Makes a webhook, and shows its secret, once. One for Slack has none: its address is the secret.
+/// Creates a webhook, and returns its secret this one time. A Slack webhook returns none, because its URL is the
+/// secret.
 ///
-/// # Errors
-/// [`Error::Invalid`] with the fields of [`WebhookBody`]; a missing permission; [`Error::Conflict`] where the
-/// key made one before, since its secret can't be shown again.
+/// Fails with [`Error::Conflict`] if the idempotency key already created a webhook, because its secret can't be shown
+/// again.
 #[tracing::instrument(skip_all)]
 pub async fn create(
     system: &System,

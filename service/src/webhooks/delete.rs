@@ -1,4 +1,4 @@
-//! Deleting a webhook.
+//! Deletes a webhook.
 
 use super::{about, writing};
 use crate::store::{events, webhooks};
@@ -6,10 +6,7 @@ use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::WebhookId;
 
-/// Deletes a webhook with all that is on its way to it, and the record of what arrived.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Deletes a webhook with its waiting deliveries and its delivery history.
 #[tracing::instrument(skip_all)]
 pub async fn delete(system: &System, caller: &Caller, id: WebhookId) -> Result<(), Error> {
     let tx = writing(system, caller).await?;

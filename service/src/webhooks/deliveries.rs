@@ -1,5 +1,5 @@
-//! Looking at deliveries, and trying them again by hand. Neither is an event: the same bytes go to the same
-//! receiver, and an event that tells of a delivery would be delivered itself, without an end.
+//! Lists webhook deliveries, and retries them manually. A retry records no event: the same bytes go to the same
+//! receiver, and an event about a delivery would itself be delivered, endlessly.
 
 use super::test::enabled;
 use super::{reading, views, writing};
@@ -10,10 +10,7 @@ use governance::ids::{DeliveryId, WebhookId};
 use governance::wire::Page;
 use messages::webhooks::{DeliveryDetail, DeliveryState, DeliveryView};
 
-/// The deliveries of a webhook, the newest first; only those in a state if wanted.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Invalid`] for a cursor that is none, a missing permission.
+/// Returns a page of a webhook's deliveries, the newest first, optionally only those in `state`.
 #[tracing::instrument(skip_all)]
 pub async fn deliveries(
     system: &System,
@@ -30,10 +27,7 @@ pub async fn deliveries(
     Ok(Page { items: views::deliveries(&tx, &webhook, all).await?, next })
 }
 
-/// One delivery with what is sent and every attempt.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Returns a delivery with its body and all its attempts.
 #[tracing::instrument(skip_all)]
 pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryDetail, Error> {
     let tx = reading(system, caller).await?;
@@ -45,10 +39,8 @@ pub async fn delivery(system: &System, caller: &Caller, id: DeliveryId) -> Resul
     Ok(DeliveryDetail { delivery: view.ok_or(Error::NotFound(t!(errors.delivery)))?, body, attempts })
 }
 
-/// Sends a delivery again that was made, given up or cancelled. One that waits goes on waiting.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Conflict`] for a disabled webhook, a missing permission.
+/// Requeues a delivery that was delivered, dead or cancelled. A waiting delivery is left unchanged. Fails with
+/// [`Error::Conflict`] if the webhook is disabled.
 #[tracing::instrument(skip_all)]
 pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<DeliveryView, Error> {
     let tx = writing(system, caller).await?;
@@ -62,10 +54,8 @@ pub async fn retry(system: &System, caller: &Caller, id: DeliveryId) -> Result<D
     view.ok_or(Error::NotFound(t!(errors.delivery)))
 }
 
-/// Sends all that was given up again. Gives how many.
-///
-/// # Errors
-/// As [`retry`].
+/// Requeues a webhook's dead deliveries, which ran out of attempts, and returns their number. Fails with
+/// [`Error::Conflict`] if the webhook is disabled.
 #[tracing::instrument(skip_all)]
 pub async fn retry_dead(system: &System, caller: &Caller, webhook: WebhookId) -> Result<u64, Error> {
     let tx = writing(system, caller).await?;

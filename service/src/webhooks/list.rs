@@ -1,4 +1,4 @@
-//! Looking at webhooks.
+//! Lists and shows webhooks.
 
 use super::{reading, view, views};
 use crate::store::webhooks;
@@ -6,10 +6,7 @@ use crate::{Caller, Error, System};
 use governance::ids::WebhookId;
 use messages::webhooks::WebhookView;
 
-/// The webhooks by name. Never their secrets.
-///
-/// # Errors
-/// A missing permission.
+/// Returns the organization's webhooks, sorted by name, without their secrets.
 #[tracing::instrument(skip_all)]
 pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, Error> {
     let tx = reading(system, caller).await?;
@@ -17,10 +14,7 @@ pub async fn list(system: &System, caller: &Caller) -> Result<Vec<WebhookView>, 
     views::webhooks(&tx, caller.organization, all, system.now()).await
 }
 
-/// One webhook.
-///
-/// # Errors
-/// [`Error::NotFound`], a missing permission.
+/// Returns one webhook, without its secret.
 #[tracing::instrument(skip_all)]
 pub async fn show(system: &System, caller: &Caller, id: WebhookId) -> Result<WebhookView, Error> {
     let tx = reading(system, caller).await?;

@@ -1,9 +1,9 @@
-//! Webhooks: where an organization sends its events (docs/webhooks.md).
+//! Operations on the webhooks to which an organization sends its events (docs/webhooks.md).
 //!
 //! These operations need `organization.manage`. [`crate::outbox::Webhooks`] sends the deliveries.
 //!
-//! A webhook is locked after its organization, as what appends events does, so that an event finds each
-//! webhook either there or gone.
+//! Each change locks the organization before the webhook. Appending an event takes the same lock, so an event never
+//! sees a half-created or half-deleted webhook.
 
 mod change;
 mod create;
@@ -32,24 +32,24 @@ use governance::{FieldErrors, Permission};
 use messages::outgoing::WebhookSettings;
 use messages::webhooks::{WebhookBody, WebhookView};
 
-/// The most webhooks of an organization: each event asks each of them.
+/// The maximum number of webhooks per organization. Every event is checked against each of them.
 pub const MOST: usize = 50;
 
-/// A transaction that changes the webhooks of an organization.
+/// Begins a write transaction, and checks that the caller can manage webhooks.
 async fn writing(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.write_as(caller).await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     Ok(tx)
 }
 
-/// A transaction that reads them.
+/// Begins a read transaction, and checks that the caller can manage webhooks.
 async fn reading(system: &System, caller: &Caller) -> Result<Tx, Error> {
     let tx = system.store.read().await?;
     tx.authorize(caller, Permission::OrganizationManage).await?;
     Ok(tx)
 }
 
-/// What a body says, checked; `id` is the webhook that it changes.
+/// Validates a request body. `id` is the webhook to update, or `None` for a new one.
 async fn checked(
     tx: &Tx,
     system: &System,
@@ -72,11 +72,11 @@ async fn checked(
     }
 }
 
+/// Returns the subject of audit log events about a webhook.
 pub(crate) fn about(webhook: &Webhook) -> String {
     t!(subjects.webhook, name = webhook.name)
 }
 
-/// The webhook as the doors show it.
 async fn view(tx: &Tx, system: &System, webhook: Webhook) -> Result<WebhookView, Error> {
     let organization = webhook.organization;
     let mut views = views::webhooks(tx, organization, vec![webhook], system.now()).await?;

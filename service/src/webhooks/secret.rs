@@ -1,4 +1,4 @@
-//! A new secret for a webhook.
+//! Rotates a webhook's signing secret.
 
 use super::{about, writing};
 use crate::store::{events, webhooks};
@@ -8,12 +8,8 @@ use governance::ids::WebhookId;
 use messages::outgoing::Format;
 use messages::webhooks::{RotateBody, SecretRotated};
 
-/// Rotates the secret: for a while deliveries are signed with both, so that the receiver can change over
-/// without missing any. The one before the previous is given up at once.
-///
-/// # Errors
-/// [`Error::Invalid`] with `keepPreviousHours`, [`Error::NotFound`], [`Error::Conflict`] for a Slack webhook, a missing
-/// permission.
+/// Rotates the secret. For a while, deliveries are signed with both secrets, so that the receiver can switch without
+/// missing any. Any older secret is dropped immediately. Fails with [`Error::Conflict`] for a Slack webhook.
 #[tracing::instrument(skip_all)]
 pub async fn rotate(
     system: &System,

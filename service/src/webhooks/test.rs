@@ -1,4 +1,4 @@
-//! A test delivery.
+//! Sends a test delivery to a webhook.
 
 use super::{views, writing};
 use crate::store::{deliveries, organizations, webhooks};
@@ -7,10 +7,8 @@ use governance::ids::WebhookId;
 use messages::outgoing::{Format, slack, test_event};
 use messages::webhooks::DeliveryView;
 
-/// Puts a test on its way. Its delivery tells what came of it. It is no event of the log.
-///
-/// # Errors
-/// [`Error::NotFound`], [`Error::Conflict`] for a disabled one, a missing permission.
+/// Queues a test delivery, and returns it so that the caller can follow its result. Records no event in the audit log.
+/// Fails with [`Error::Conflict`] if the webhook is disabled.
 #[tracing::instrument(skip_all)]
 pub async fn test(system: &System, caller: &Caller, id: WebhookId) -> Result<DeliveryView, Error> {
     let tx = writing(system, caller).await?;
@@ -29,7 +27,7 @@ pub async fn test(system: &System, caller: &Caller, id: WebhookId) -> Result<Del
     view.ok_or(Error::NotFound(t!(errors.delivery)))
 }
 
-/// Refuses what would never be sent.
+/// Fails with [`Error::Conflict`] if the webhook is disabled, because nothing would be sent.
 pub(super) fn enabled(webhook: &webhooks::Webhook) -> Result<(), Error> {
     if webhook.enabled { Ok(()) } else { Err(Error::Conflict(t!(webhooks.disabled).to_owned())) }
 }

@@ -1,4 +1,4 @@
-//! Webhooks and deliveries as the doors show them.
+//! Builds the views of webhooks and deliveries for the API and the web pages.
 
 use crate::Error;
 use crate::store::deliveries::{self, Delivery};
@@ -10,7 +10,7 @@ use governance::wire::Ref;
 use messages::outgoing::{Format, TEST_TYPE, event_type};
 use messages::webhooks::{DeliveredEvent, DeliveryState, DeliveryView, WebhookView};
 
-/// Some webhooks of one organization.
+/// Builds the views of these webhooks, which must belong to one organization.
 pub(super) async fn webhooks(
     tx: &Tx,
     organization: OrganizationId,
@@ -39,7 +39,7 @@ pub(super) async fn webhooks(
     Ok(all.into_iter().map(view).collect())
 }
 
-/// Some deliveries of one webhook.
+/// Builds the views of these deliveries, which must belong to `webhook`.
 pub(super) async fn deliveries(tx: &Tx, webhook: &Webhook, all: Vec<Delivery>) -> Result<Vec<DeliveryView>, Error> {
     let roster = facts::roster(tx, webhook.organization).await?;
     let ids: Vec<EventId> = all.iter().filter_map(|delivery| delivery.event).collect();

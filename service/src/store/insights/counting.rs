@@ -1,4 +1,4 @@
-//! Counting events, a piece of a log at a time.
+//! Counts audit log events into insights, one range of events at a time.
 
 use super::{expired_part, pair_part};
 use crate::store::entities::insight_requests::{ActiveModel as RequestRow, Entity as Requests};
@@ -15,20 +15,21 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Se
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// The most rows or ids in one statement.
+/// The maximum number of rows or ids in one statement.
 const BATCH: usize = 128;
 
-/// Events of one organization: those after the first sequence, up to the second.
+/// An organization's events with a sequence number above `after`, up to and including `through`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Piece {
     pub organization: OrganizationId,
     pub after: i64,
     pub through: i64,
-    /// Whether an earlier release counted them, and only their rows for expired requests and pairs are missing.
+    /// Whether an earlier release already counted these events, so that only the rows for expired requests and for
+    /// requester-approver pairs are missing.
     pub backfill: bool,
 }
 
-/// The next piece of each log that is not counted to its end, with so many events at most. Backfills come first.
+/// Returns the next range to count for each organization that has uncounted events. Backfills come first.
 pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
     let counted: Vec<progress::Model> = progress::Entity::find().all(&**tx).await?;
     let counted: BTreeMap<Uuid, (i64, i64)> =
@@ -48,13 +49,13 @@ pub async fn next(tx: &Tx, most: i64) -> Result<Vec<Piece>, Error> {
     Ok(newest.into_iter().filter_map(piece).collect())
 }
 
-/// How many events of an organization are counted, with all their rows.
+/// Returns the sequence number up to which an organization's events are fully counted.
 pub async fn counted(tx: &Tx, organization: OrganizationId) -> Result<i64, Error> {
     let row = progress::Entity::find_by_id(organization.0).one(&**tx).await?;
     Ok(row.map_or(0, |row| row.listed))
 }
 
-/// The requests whose wait ended for the first time within a piece.
+/// Returns the requests whose wait for a decision first ended within the range.
 pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Error> {
     use events::{Column as C, Entity};
     let kinds = |kinds: &[EventKind]| kinds.iter().map(|kind| kind.key()).collect::<Vec<_>>();
@@ -85,7 +86,7 @@ pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Err
             .all(&**tx)
             .await?;
         for (request, sequence, at, by, project, happening) in rows {
-            // What somebody else wrote into the log must not stop the counting. Its verification tells of that.
+            // A tampered event must not stop the counting. Verifying the audit log reports it.
             let Ok(happening) = json::read(&happening) else { continue };
             let (by, project) = (by.map(MemberId), project.map(ProjectId));
             stories.entry(request).or_default().push(Told { sequence, at, by, project, happening });
@@ -98,7 +99,7 @@ pub async fn ended(tx: &Tx, piece: Piece) -> Result<Vec<(RequestId, Ended)>, Err
     Ok(stories.into_iter().filter_map(ended).collect())
 }
 
-/// Counts what ended within a piece, each on its day, unless another process was faster. Gives whether it did.
+/// Adds the finished waits of a range to their days. Returns `false` if another process counted the range first.
 pub async fn count(
     tx: &Tx,
     piece: Piece,
@@ -156,7 +157,7 @@ async fn count_day(
     Ok(())
 }
 
-/// The rows by which a decided request is found behind each figure that it is a part of.
+/// Builds one row for each metric that a decided request counts towards, so that the metric can list it.
 fn behind(
     organization: OrganizationId,
     day: NaiveDate,
@@ -174,7 +175,7 @@ fn behind(
     parts.into_iter().map(|part| row(part, ended.first_review)).chain(quick).collect()
 }
 
-/// Writes the rows by which requests are found as expired, or behind a pair of people. Rows that exist stay.
+/// Inserts the rows that list requests as expired, or under a requester-approver pair. Keeps existing rows.
 async fn list_expired_and_pairs(
     tx: &Tx,
     organization: OrganizationId,
@@ -220,8 +221,8 @@ fn request_row(
     })
 }
 
-/// Splits items into batches whose lengths are powers of two. Each connection keeps a prepared statement for every length,
-/// and a long one takes 100 kB.
+/// Splits items into batches whose lengths are powers of two. Each connection caches a prepared statement per length,
+/// and a long statement takes 100 kB.
 fn batches<T>(mut items: &[T]) -> Vec<&[T]> {
     let mut batches = Vec::new();
     while let Some(power) = items.len().min(BATCH).checked_ilog2() {

@@ -1,9 +1,10 @@
-//! What insights are made of.
+//! Stored statistics for the insights pages.
 //!
-//! A worker counts the events of each organization in their order, and notes in the same transaction how far it came
-//! ([`counting`]). So each request counts once, however many processes there are and whenever its events were written. A
-//! period is read from one row for each day, and the requests behind a figure along the key of `insight_requests`: both
-//! take as long in a large organization as in a small one.
+//! A worker counts each organization's events in order, and saves its progress in the same transaction ([`counting`]).
+//! So each request counts once, regardless of the number of processes and of when its events were written.
+//!
+//! A period is read from one row per day, and the requests behind a metric by the primary key of `insight_requests`.
+//! Both take as long in a large organization as in a small one.
 
 pub mod counting;
 
@@ -26,10 +27,9 @@ use std::fmt;
 use std::str::FromStr;
 use uuid::Uuid;
 
-/// The counts of some days as they are stored. [`read`] reads them, which takes a moment.
+/// Daily counts as unparsed JSON. Parsing them with [`parse_counts`] takes noticeable time.
 pub type Stored = Vec<(NaiveDate, String)>;
 
-/// What was counted of each day.
 pub async fn days(tx: &Tx, organization: OrganizationId, span: Span) -> Result<Stored, Error> {
     use insight_days::{Column as C, Entity};
     let query = Entity::find().select_only().columns([C::Day, C::Counts]);
@@ -37,14 +37,13 @@ pub async fn days(tx: &Tx, organization: OrganizationId, span: Span) -> Result<S
     Ok(query.order_by_asc(C::Day).into_tuple().all(&**tx).await?)
 }
 
-/// Reads what [`days`] gave.
 pub fn read(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Counts)>, Error> {
     stored.iter().map(|(day, counts)| Ok((*day, json::read(counts)?))).collect()
 }
 
-/// Reads of what [`days`] gave only how long all requests of each day waited. A page that everyone opens needs no more.
+/// Parses only each day's overall wait times, which is all that the most visited page needs.
 pub fn read_waits(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Waits)>, Error> {
-    /// This part of [`Counts`].
+    /// The only field of [`Counts`] that is parsed here.
     #[derive(Default, Deserialize)]
     #[serde(default)]
     struct OfAll {
@@ -53,29 +52,29 @@ pub fn read_waits(stored: &[(NaiveDate, String)]) -> Result<Vec<(NaiveDate, Wait
     stored.iter().map(|(day, counts)| Ok((*day, json::read::<OfAll>(counts)?.all))).collect()
 }
 
-/// The part under which expired requests are listed.
+/// Returns the metric id under which expired requests are listed.
 pub fn expired_part() -> Uuid {
     derived_part("expired")
 }
 
-/// The part under which the approved requests of one member are listed that another one approved.
+/// Returns the metric id under which the approved requests of `requester` that `approver` approved are listed.
 pub fn pair_part(requester: MemberId, approver: MemberId) -> Uuid {
     derived_part(&format!("pair {} {}", requester.0, approver.0))
 }
 
-/// An id for a figure that has none of its own. Rows store it, so the names must never change.
+/// Derives an id for a metric that has none of its own. Rows store the id, so the names must never change.
 fn derived_part(name: &str) -> Uuid {
     let hash: [u8; 32] = Sha256::digest(name.as_bytes()).into();
     Uuid::from_bytes(std::array::from_fn(|index| hash[index]))
 }
 
-/// Which requests a list shows.
+/// Selects the requests behind one metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Which {
-    /// As in `insight_requests`.
+    /// The `part_id` in `insight_requests`.
     pub part: Uuid,
     pub span: Span,
-    /// Only those that waited at least so many seconds for their decision.
+    /// Limits the list to requests that waited at least this long for their decision.
     pub at_least: Option<i64>,
 }
 
@@ -87,7 +86,7 @@ pub struct Decided {
     pub decision_seconds: i64,
 }
 
-/// The place of a request in such a list: the latest day first.
+/// A request's position in a metric's list, which has the latest day first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Place {
     pub day: NaiveDate,
@@ -105,7 +104,7 @@ impl FromStr for Place {
     fn from_str(text: &str) -> Result<Self, ()> {
         let (day, request) = text.split_once('_').ok_or(())?;
         let day: NaiveDate = day.parse().map_err(|_| ())?;
-        // No list begins earlier, and PostgreSQL refuses days of long ago.
+        // No list starts before 1970, and PostgreSQL rejects dates in the distant past.
         if day < NaiveDate::default() {
             return Err(());
         }
@@ -113,7 +112,7 @@ impl FromStr for Place {
     }
 }
 
-/// The requests behind a figure, after a place.
+/// Returns a page of the requests behind a metric.
 pub async fn requests(
     tx: &Tx,
     organization: OrganizationId,
@@ -130,7 +129,7 @@ pub async fn requests(
     Ok(rows.into_iter().map(decided).collect())
 }
 
-/// What [`requests`] looks for.
+/// Builds the query for [`list_requests`].
 pub fn select_requests(
     organization: OrganizationId,
     which: &Which,
@@ -152,7 +151,7 @@ pub fn select_requests(
     query.order_by_desc(C::Day).order_by_desc(C::RequestId).limit(limit)
 }
 
-/// When break-glass sessions that started in a span of time began, and when they end or ended.
+/// Returns the start and the actual or planned end of each break-glass session that started in the time range.
 pub async fn sessions(
     tx: &Tx,
     organization: OrganizationId,
@@ -172,7 +171,7 @@ pub async fn sessions(
     Ok(rows.into_iter().map(|(started, ends, ended)| (started, ended.unwrap_or(ends))).collect())
 }
 
-/// The break-glass sessions that started since an instant, and when each did.
+/// Returns the start time of each break-glass session that started at or after `from`.
 pub async fn sessions_since(
     tx: &Tx,
     organization: OrganizationId,
@@ -185,32 +184,32 @@ pub async fn sessions_since(
     Ok(rows.into_iter().map(|(id, started)| (BreakGlassSessionId(id), started)).collect())
 }
 
-/// How many reviews of break-glass sessions are overdue.
+/// Counts the break-glass sessions whose review is overdue.
 pub async fn overdue_reviews(tx: &Tx, organization: OrganizationId, now: Timestamp) -> Result<u64, Error> {
     use break_glass_sessions::{Column as C, Entity};
     let query = Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::ReviewedAt.is_null());
     Ok(query.filter(C::ReviewDueAt.lte(now)).count(&**tx).await?)
 }
 
-/// The policies of an organization that never applied to a request, archived ones left out.
+/// Returns the policies that never applied to a request, except archived ones.
 pub async fn never_applied(tx: &Tx, organization: OrganizationId) -> Result<Vec<TemplateId>, Error> {
     let ids: Vec<Uuid> = select_never_applied(organization).into_tuple().all(&**tx).await?;
     Ok(ids.into_iter().map(TemplateId).collect())
 }
 
-/// The statement of [`never_applied`].
+/// Builds the query for [`never_applied_policies`].
 pub fn select_never_applied(organization: OrganizationId) -> Select<policies::Entity> {
     use policies::{Column as C, Entity};
     let mut applied = Query::select();
     let policy = Expr::col((request_policies::Entity, request_policies::Column::PolicyId));
     applied.from(request_policies::Entity).and_where(policy.equals((Entity, C::Id)));
-    // Along the index. Without an order, PostgreSQL reads the whole table for a policy that never applied.
+    // The order forces an index scan. Without it, PostgreSQL reads the whole table for a policy that never applied.
     applied.order_by((request_policies::Entity, request_policies::Column::Number), Order::Asc);
     let query = Entity::find().select_only().column(C::Id).filter(C::OrganizationId.eq(organization.0));
     query.filter(C::ArchivedAt.is_null()).filter(probe(applied).not()).order_by_asc(C::Name)
 }
 
-/// The names of policies, archived ones too.
+/// Returns the names of these policies, including archived ones.
 pub async fn policy_names(
     tx: &Tx,
     organization: OrganizationId,
@@ -223,7 +222,7 @@ pub async fn policy_names(
     Ok(rows.into_iter().map(|(id, name)| (TemplateId(id), name)).collect())
 }
 
-/// The slugs of projects, deleted ones too.
+/// Returns the slugs of these projects, including deleted ones.
 pub async fn project_names(
     tx: &Tx,
     organization: OrganizationId,

@@ -1,31 +1,30 @@
-//! Where a page of the log ended.
+//! The pagination cursor of the audit log.
 
 use super::Criteria;
 use governance::Timestamp;
 use std::fmt;
 use std::str::FromStr;
 
-/// The place of an event in the order in which it is walked.
+/// An event's position in the sort order of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cursor {
-    /// In the order of the log, by its sequence.
+    /// The position when sorting by sequence number.
     Log(i64),
-    /// By time, and of one instant by the sequence.
+    /// The position when sorting by time, with the sequence number to break ties.
     Time(Timestamp, i64),
 }
 
 impl Cursor {
-    /// The place of an event in the order of these criteria.
+    /// Returns an event's position in the sort order that `criteria` uses.
     pub fn of(criteria: &Criteria, at: Timestamp, sequence: i64) -> Self {
         if criteria.by_time() { Self::Time(at, sequence) } else { Self::Log(sequence) }
     }
 
-    /// Whether it belongs to the order of these criteria.
+    /// Returns whether the cursor belongs to the sort order that `criteria` uses.
     pub fn suits(&self, criteria: &Criteria) -> bool {
         matches!(self, Self::Time(..)) == criteria.by_time()
     }
 
-    /// The sequence of the event that stands there.
     pub fn sequence(&self) -> i64 {
         match *self {
             Self::Log(sequence) | Self::Time(_, sequence) => sequence,

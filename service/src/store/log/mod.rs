@@ -1,4 +1,4 @@
-//! Reading the audit log.
+//! Reads the audit log.
 
 mod cursor;
 mod rows;
@@ -24,15 +24,15 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Qu
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Some events of a timeline.
+/// One page of a timeline.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Seen {
     pub events: Vec<EventView>,
-    /// Where the next page goes on; `None` at the end.
+    /// The cursor of the next page, or `None` on the last page.
     pub next: Option<Cursor>,
 }
 
-/// Events that fit, the newest first, from behind a place in the order of the criteria.
+/// Returns a page of matching events, the newest first. The cursor `after` must match the sort order of the criteria.
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
@@ -45,7 +45,7 @@ pub async fn find(
     Ok(Seen { events: views(tx, rows, roster).await?, next })
 }
 
-/// Events that fit among those behind the sequence `after` up to `through`, the oldest first.
+/// Returns the matching events with a sequence number above `after`, up to and including `through`, the oldest first.
 pub async fn within(
     tx: &Tx,
     organization: OrganizationId,
@@ -58,7 +58,7 @@ pub async fn within(
     views(tx, rows::read(tx, &query).await?, roster).await
 }
 
-/// The whole timeline of a request, in the order in which it happened.
+/// Returns a request's whole timeline, the oldest event first.
 pub async fn of_request(
     tx: &Tx,
     organization: OrganizationId,
@@ -72,12 +72,12 @@ pub async fn of_request(
     views(tx, rows::read(tx, rows.as_query()).await?, roster).await
 }
 
-/// What was said when a request was cancelled; empty where nothing was, or where that cannot be read.
+/// Returns the reason given for cancelling a request, or an empty string if it's missing or unreadable.
 pub async fn cancelled(tx: &Tx, organization: OrganizationId, request: RequestId) -> Result<String, Error> {
     let rows = events::Entity::find()
         .filter(events::Column::OrganizationId.eq(organization.0))
         .filter(events::Column::RequestId.eq(request.0))
-        // Along the request's events, not along all cancellations.
+        // Scan the request's events instead of all cancellations.
         .filter(super::search::common(events::Column::Kind.eq(EventKind::RequestCancelled.key())))
         .order_by_desc(events::Column::Sequence)
         .limit(1);
@@ -86,7 +86,7 @@ pub async fn cancelled(tx: &Tx, organization: OrganizationId, request: RequestId
     Ok(happening.as_ref().and_then(Happening::text).unwrap_or_default().to_owned())
 }
 
-/// Everything that belongs to a break-glass session, in the order in which it happened.
+/// Returns all events of a break-glass session, the oldest first.
 pub async fn of_session(
     tx: &Tx,
     organization: OrganizationId,
@@ -100,7 +100,6 @@ pub async fn of_session(
     views(tx, rows::read(tx, rows.as_query()).await?, roster).await
 }
 
-/// Some events by their ids.
 pub async fn by_ids(
     tx: &Tx,
     organization: OrganizationId,
@@ -114,8 +113,8 @@ pub async fn by_ids(
     Ok(views.into_iter().map(|view| (EventId(view.id), view)).collect())
 }
 
-/// What happened to requests after an event: the newest `limit`, in the order in which they happened. What
-/// cannot be read is not told.
+/// Returns the newest `limit` request events after the sequence number `after`, the oldest first. Skips unreadable
+/// events.
 pub async fn of_requests_after(
     tx: &Tx,
     organization: OrganizationId,
@@ -138,7 +137,8 @@ pub async fn of_requests_after(
     Ok(told.collect())
 }
 
-/// The kinds of the events of break-glass sessions after a sequence, each once. A kind that is unknown here is left out.
+/// Returns the distinct kinds of break-glass session events after a sequence number. Skips kinds that this version
+/// doesn't know.
 pub async fn kinds_of_sessions_after(
     tx: &Tx,
     organization: OrganizationId,
@@ -155,7 +155,7 @@ pub async fn kinds_of_sessions_after(
     Ok(EventKind::ALL.iter().copied().filter(|kind| keys.iter().any(|key| key == kind.key())).collect())
 }
 
-/// The events of these ids, the newest first.
+/// Returns the events with these ids, the newest first.
 pub(super) async fn of_ids(
     tx: &Tx,
     ids: impl IntoIterator<Item = Uuid>,
@@ -170,13 +170,10 @@ async fn views(tx: &Tx, rows: Vec<events::Model>, roster: &Roster) -> Result<Vec
     Ok(rows.into_iter().map(|row| view(row, &names, roster)).collect())
 }
 
-/// What events refer to, by id.
+/// Details of the requests, tokens and sessions that events refer to, by id.
 struct Names {
-    /// The numbers of requests.
     requests: BTreeMap<Uuid, i64>,
-    /// The names of tokens.
     tokens: BTreeMap<Uuid, String>,
-    /// The holders of break-glass sessions.
     sessions: BTreeMap<Uuid, Uuid>,
 }
 
@@ -194,7 +191,7 @@ impl Names {
     }
 }
 
-/// One value of each row with one of these ids.
+/// Loads one column of the rows with these ids.
 async fn by_id<E: EntityTrait, T: TryGetable>(
     tx: &Tx,
     [id, value]: [E::Column; 2],
@@ -207,8 +204,8 @@ async fn by_id<E: EntityTrait, T: TryGetable>(
     Ok(query.into_tuple::<(Uuid, T)>().all(&**tx).await?.into_iter().collect())
 }
 
-/// An event as the doors show it. Whoever reads the log must see that there is something even where a later version wrote
-/// it, or somebody tampered with it: then it says that it cannot be read, and stands out.
+/// Builds the view of an event. An event that a later version wrote, or that someone tampered with, must stay visible,
+/// so it's marked as unreadable and prominent.
 fn view(row: events::Model, names: &Names, roster: &Roster) -> EventView {
     let happening: Option<Happening> = json::read(&row.happening).ok();
     let mut stored: serde_json::Value = json::read(&row.happening).unwrap_or_default();

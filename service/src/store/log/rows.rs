@@ -1,5 +1,5 @@
-//! Rows of the log for people. Somebody may have written anything into them, so each is read for itself, and what
-//! cannot be read is shown as such: a page that fails would hide all the others.
+//! Reads audit log rows for display. A tampered row can hold anything, so each row is decoded separately and shown as
+//! unreadable if that fails. Otherwise, one bad row would hide the whole page.
 
 use crate::Error;
 use crate::store::Tx;
@@ -7,14 +7,14 @@ use crate::store::entities::events::{self, Column as C};
 use sea_orm::sea_query::SelectStatement;
 use sea_orm::{ConnectionTrait, FromQueryResult, IdenStatic, QueryResult, TryGetable};
 
-/// The events that a statement finds. It selects all their columns.
+/// Runs a query for events. The query must select all columns.
 pub(super) async fn read(tx: &Tx, query: &SelectStatement) -> Result<Vec<events::Model>, Error> {
     let found = tx.query_all_raw(tx.get_database_backend().build(query)).await?;
     Ok(found.iter().map(|row| events::Model::from_query_result(row, "").unwrap_or_else(|_| damaged(row))).collect())
 }
 
-/// What can be read of a row in which a column holds what does not belong there. SQLite keeps anything anywhere.
-/// What happened is left empty, so that the event is shown as one that cannot be read.
+/// Decodes the readable columns of a row that has a value of the wrong type, which SQLite allows. Leaves `happening`
+/// empty, so that the event is shown as unreadable.
 fn damaged(row: &QueryResult) -> events::Model {
     events::Model {
         id: column(row, C::Id).unwrap_or_default(),

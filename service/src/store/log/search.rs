@@ -1,15 +1,15 @@
-//! Finding events for the timeline.
+//! Searches the audit log for the timeline.
 //!
-//! The log is walked from its newest event back, along an index that stands in its order, until the page
-//! is full; each criterion has its own index, so a page costs the same however long the log. What is
-//! narrowed to a span of time is walked by time, since clocks may disagree with the order of the log.
-//! Several criteria at once walk along the index of one of them and look at each event for the others.
+//! A search scans an ordered index from the newest event backwards until the page is full. Each criterion has its own
+//! index, so the cost of a page doesn't depend on the size of the log. A search with a time range scans by time,
+//! because clocks can disagree with the sequence numbers. With several criteria, the scan uses the index of one, and
+//! checks each event against the others.
 //!
-//! A text has no index. A page looks through at most [`LOOKED_AT`] events that fit otherwise, and then
-//! ends, full or not; the next one goes on there.
+//! Text has no index. A page checks at most [`MAX_SCANNED_EVENTS`] events that match the other criteria, and then ends
+//! even if it isn't full. The next page continues from there.
 //!
-//! An event keeps the project, environment and cluster where it happened, so no filter reads another table.
-//! `service/benches/audit.rs` measures searches, and `service/tests/audit_plans.rs` checks how both databases run them.
+//! Each event stores its project, environment and cluster, so no filter needs a join. `service/benches/audit.rs`
+//! measures searches, and `service/tests/audit_plans.rs` checks their query plans in both databases.
 
 use super::Cursor;
 use crate::store::Tx;
@@ -23,57 +23,57 @@ use governance::resources::Target;
 use sea_orm::sea_query::{Asterisk, Expr, ExprTrait, Func, LikeExpr, Order, Query, SelectStatement, UnionType};
 use sea_orm::{ColumnTrait, Condition, ConnectionTrait, Iterable};
 
-/// How many events a page with a text looks through at most.
+/// The maximum number of events that one page of a text search scans.
 pub const LOOKED_AT: u64 = 10_000;
 
-/// What to look for; absent parts do not restrict.
+/// The filters of an audit log search. Unset fields match all events.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Criteria {
     pub actor: Option<MemberId>,
-    /// Any of these.
+    /// Matches events of any of these kinds.
     pub kinds: Vec<EventKind>,
-    /// Within this project, in this environment, at this cluster.
+    /// The project, environment and cluster that events must belong to.
     pub place: Target,
     pub request: Option<RequestId>,
     pub session: Option<BreakGlassSessionId>,
-    /// Not before.
+    /// The inclusive start of the time range.
     pub from: Option<Timestamp>,
-    /// Before.
+    /// The exclusive end of the time range.
     pub until: Option<Timestamp>,
     pub prominent: bool,
-    /// A part of what an event is about or of its detail as it is kept, in upper or lower case.
+    /// Text to find in an event's subject or stored detail, ignoring case.
     pub text: Option<String>,
 }
 
 impl Criteria {
-    /// Whether events are walked by time.
+    /// Returns whether results are sorted by time instead of by sequence number.
     pub fn by_time(&self) -> bool {
         self.from.is_some() || self.until.is_some()
     }
 
-    /// Whether one walk finds everything. Of several kinds, each is walked for itself.
+    /// Returns whether one index scan is enough. Otherwise, each kind gets its own scan.
     fn one_walk(&self) -> bool {
         self.kinds.len() < 2 || self.narrow()
     }
 
-    /// Whether something but the kind finds few enough to look at each one's kind.
+    /// Returns whether the other filters leave so few events that their kinds can be checked row by row.
     fn narrow(&self) -> bool {
         let one_place = self.place != Target::ORGANIZATION;
         one_place || self.actor.is_some() || self.request.is_some() || self.session.is_some() || self.by_time()
     }
 }
 
-/// Which part of the walk is wanted.
+/// The bounds of one page of a scan.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Part {
-    /// Behind this place, which belongs to the order of the criteria.
+    /// The exclusive start. The cursor must match the sort order of the criteria.
     pub after: Option<Cursor>,
-    /// Up to this place, that one included.
+    /// The inclusive end.
     pub end: Option<Cursor>,
     pub limit: u64,
 }
 
-/// Events that fit, with the place where the next page goes on.
+/// A page of matching rows, with the cursor of the next page.
 pub(super) struct Found {
     pub rows: Vec<events::Model>,
     pub next: Option<Cursor>,
@@ -100,7 +100,7 @@ pub(super) async fn find(
     Ok(Found { rows, next })
 }
 
-/// Where a page with a text ends at the latest; `None` where the log ends before.
+/// Returns the position at which a page of a text search must stop, or `None` if the log ends earlier.
 async fn last_looked_at(
     tx: &Tx,
     organization: OrganizationId,
@@ -113,7 +113,7 @@ async fn last_looked_at(
     Ok(Some(Cursor::of(criteria, row.try_get_by_index(0)?, row.try_get_by_index(1)?)))
 }
 
-/// The statement that gives the last event that a page with a text looks at, if there are so many.
+/// Builds the query for the last event that a page of a text search scans. It finds no row if the log ends earlier.
 pub fn select_last_looked_at(
     organization: OrganizationId,
     criteria: &Criteria,
@@ -128,7 +128,7 @@ pub fn select_last_looked_at(
         last.from_subquery(walk(organization, &all, &all.kinds, &part, &COLUMNS), WALK);
         return in_order(&mut last, criteria).offset(LOOKED_AT - 1).limit(1).to_owned();
     }
-    // Each kind has its share, so that all of them together are no more. The page ends where the first one is used up.
+    // Split the scan limit evenly among the kinds. The page ends where the first kind has used up its share.
     let share = LOOKED_AT / all.kinds.len() as u64;
     let of = |kind: &EventKind| {
         let part = Part { after, end: None, limit: 1 };
@@ -138,13 +138,13 @@ pub fn select_last_looked_at(
     in_order(&mut last, criteria).limit(1).to_owned()
 }
 
-/// The statement of a page, the newest event first.
+/// Builds the query for a page, the newest event first.
 pub fn select(organization: OrganizationId, criteria: &Criteria, part: &Part) -> SelectStatement {
     statement(organization, criteria, part, &events::Column::iter().collect::<Vec<_>>())
 }
 
-/// The statement of what fits among the events behind the sequence `after` up to `through`, the oldest first.
-/// It looks at these events one by one.
+/// Builds the query for matching events with a sequence number above `after`, up to and including `through`, the oldest
+/// first. The query checks every event in that range.
 pub fn select_within(organization: OrganizationId, criteria: &Criteria, after: i64, through: i64) -> SelectStatement {
     let mut query = Query::select();
     query.columns(events::Column::iter()).from(events::Entity);
@@ -161,7 +161,7 @@ pub fn select_within(organization: OrganizationId, criteria: &Criteria, after: i
     query
 }
 
-/// The name of a walk whose events are looked at once more.
+/// The alias of a scan that is used as a subquery.
 const WALK: &str = "walk";
 
 fn statement(
@@ -173,7 +173,7 @@ fn statement(
     if criteria.one_walk() {
         return walk(organization, criteria, &criteria.kinds, part, columns);
     }
-    // Each kind along its own index: of several at once, the database would sort all that there ever were.
+    // Scan each kind on its own index. With several kinds in one scan, the database would sort all their events.
     let each = criteria.kinds.iter().map(|kind| walk(organization, criteria, &[*kind], part, columns));
     let mut query = Query::select();
     query.columns(columns.iter().copied()).from_subquery(united(each), WALK);
@@ -181,7 +181,7 @@ fn statement(
     query
 }
 
-/// What several walks find, in no order.
+/// Combines the results of several scans, in no particular order.
 fn united(walks: impl Iterator<Item = SelectStatement>) -> SelectStatement {
     let mut each = walks.map(|walk| Query::select().column(Asterisk).from_subquery(walk, WALK).to_owned());
     let mut all = each.next().unwrap_or_default();
@@ -191,7 +191,7 @@ fn united(walks: impl Iterator<Item = SelectStatement>) -> SelectStatement {
     all
 }
 
-/// Events of any of these kinds that fit; of every kind where there is none.
+/// Builds one index scan for matching events of these kinds, or of all kinds if `kinds` is empty.
 fn walk(
     organization: OrganizationId,
     criteria: &Criteria,
@@ -242,7 +242,7 @@ fn in_order<'a>(query: &'a mut SelectStatement, criteria: &Criteria) -> &'a mut 
     query.order_by(events::Column::Sequence, Order::Desc)
 }
 
-/// Everything but the kind.
+/// Builds the conditions for all criteria except the kinds.
 fn conditions(criteria: &Criteria) -> Condition {
     use events::Column as C;
     let Criteria { actor, place, request, session, from, until, prominent, text, kinds: _ } = criteria;
@@ -260,15 +260,15 @@ fn conditions(criteria: &Criteria) -> Condition {
     }
     all = all.add_option(from.map(|from| C::At.gte(from))).add_option(until.map(|until| C::At.lt(until)));
     if *prominent {
-        // Just so, since SQLite compares it with the condition of the index.
+        // Use the bare column, because SQLite compares this expression with the partial index's condition.
         all = all.add(Expr::col((events::Entity, C::Prominent)));
     }
     all.add_option(text.as_deref().map(|text| common(holds(text))))
 }
 
-/// Whether a text is part of what an event is about, or of its detail.
+/// Matches events whose subject or detail contains `text`.
 fn holds(text: &str) -> Condition {
-    // The detail is kept as JSON, in which some characters stand escaped.
+    // The detail is stored as JSON, which escapes some characters.
     let escaped = serde_json::Value::from(text).to_string();
     let escaped = escaped.trim_start_matches('"').strip_suffix('"').unwrap_or_default();
     let (subject, happening) = (events::Column::Subject, events::Column::Happening);

@@ -1,4 +1,4 @@
-//! Finding and leasing due mails.
+//! Finds and leases due mails.
 
 use super::{C, Mail, WAITING, of_row, rows};
 use crate::Error;
@@ -10,7 +10,7 @@ use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
-/// Matches either the urgent mails that wait, or the other ones.
+/// Matches waiting mails that are urgent or, if `urgent` is false, not urgent.
 fn is_waiting(urgent: bool) -> Expr {
     let keys = [Occasion::Alert, Occasion::Test].map(Occasion::key);
     C::State.eq(WAITING).and(if urgent { C::Occasion.is_in(keys) } else { C::Occasion.is_not_in(keys) })
@@ -46,7 +46,7 @@ pub async fn lock_due(tx: &Tx, member: MemberId, urgent: bool, now: Timestamp, l
     lease::lock_due(tx, waiting.order_by_asc(C::Id).limit(limit), now).await?.into_iter().map(of_row).collect()
 }
 
-/// Returns when the member's newest ordinary mail without an attempt was queued, whether it's due or not.
+/// Returns when the member's newest unattempted, non-urgent mail was queued, whether it's due or not.
 pub async fn newest_unattempted(tx: &Tx, member: MemberId) -> Result<Option<Timestamp>, Error> {
     let waiting = rows::Entity::find().filter(C::MemberId.eq(member.0)).filter(is_waiting(false));
     let newest = waiting.filter(C::Attempts.eq(0)).order_by_desc(C::CreatedAt).limit(1).one(&**tx).await?;

@@ -1,4 +1,4 @@
-//! Putting mails on their way.
+//! Adds mails to the outbox.
 
 use super::{C, SENT, WAITING, rows};
 use crate::Error;
@@ -39,8 +39,8 @@ async fn insert(tx: &Tx, rows: &[rows::Model]) -> Result<(), Error> {
     Ok(())
 }
 
-/// Mails members who want it what they are told of a request, after a while. What waited for them of the same kind is
-/// replaced: the new one tells it all.
+/// Queues a delayed email about a request for each recipient who hasn't opted out. The email replaces any queued one of
+/// the same kind, which it makes obsolete.
 pub(in crate::store) async fn enqueue_news(
     tx: &Tx,
     about: About,
@@ -51,7 +51,7 @@ pub(in crate::store) async fn enqueue_news(
     if !tx.mails() || to.is_empty() {
         return Ok(());
     }
-    // Who is told what came of it need not be told that it is handled.
+    // An email with the result makes the "handled" email unnecessary.
     let replaced: &[Occasion] = match kind {
         NotificationKind::Decided | NotificationKind::Lapsed => &[Occasion::News(kind), Occasion::Handled],
         _ => &[Occasion::News(kind)],
@@ -60,8 +60,8 @@ pub(in crate::store) async fn enqueue_news(
     put(tx, about, Occasion::News(kind), to, by).await
 }
 
-/// Mails those to whom it was mailed that a request waits, or waits too long, by what it was decided, but for these
-/// members. A mail that is being sent counts as mailed.
+/// Queues a "handled" email for the members who were emailed that the request is waiting or escalated, except
+/// `excluded`. An email that is being sent counts as sent.
 pub(in crate::store) async fn enqueue_handled(
     tx: &Tx,
     about: About,
@@ -116,13 +116,13 @@ async fn replace(tx: &Tx, about: About, occasions: &[Occasion], of: &BTreeSet<Me
     Ok(())
 }
 
-/// The members who do not want a kind by email.
+/// Loads the members who opted out of email, by notification kind.
 pub(in crate::store) async fn read_unmailed(tx: &Tx, organization: OrganizationId) -> Result<OptOuts, Error> {
     let rows = unmailed::Entity::find().filter(unmailed::Column::OrganizationId.eq(organization.0)).all(&**tx).await?;
     Ok(opt_outs(rows.into_iter().map(|row| (row.member_id, row.kind))))
 }
 
-/// Mails each member the event of which they are alerted, at once and whatever they want.
+/// Queues an alert email for each pair of member and event. Alerts are due immediately, and ignore opt-outs.
 pub(in crate::store) async fn enqueue_alerts(
     tx: &Tx,
     organization: OrganizationId,
@@ -138,7 +138,6 @@ pub(in crate::store) async fn enqueue_alerts(
     insert(tx, &alerts.iter().map(row).collect::<Vec<_>>()).await
 }
 
-/// Mails a member a test.
 pub async fn enqueue_test(tx: &Tx, organization: OrganizationId, to: MemberId, at: Timestamp) -> Result<(), Error> {
     insert(tx, &[waiting(organization, to, Occasion::Test, at)]).await
 }

@@ -1,4 +1,4 @@
-//! How mail stands in an organization.
+//! Queries for the status of an organization's mail delivery.
 
 use super::{C, FAILED, Mail, SENT, WAITING, of_row, rows};
 use crate::Error;
@@ -7,18 +7,17 @@ use governance::Timestamp;
 use governance::ids::OrganizationId;
 use sea_orm::{ColumnTrait, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect};
 
-/// How many mails there are in each state.
+/// The number of mails in each state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Still to be sent.
     pub waiting: u64,
-    /// Sent since an instant.
+    /// Counts only the mails sent in the requested period.
     pub sent: u64,
-    /// Given up.
+    /// Counts the mails that won't be retried.
     pub failed: u64,
 }
 
-/// How many mails of an organization wait, were sent since an instant, and were given up.
+/// Counts an organization's waiting and failed mails, and the mails sent since `since`.
 pub async fn counts(tx: &Tx, organization: OrganizationId, since: Timestamp) -> Result<Counts, Error> {
     let of = |state: &str| rows::Entity::find().filter(C::OrganizationId.eq(organization.0)).filter(C::State.eq(state));
     Ok(Counts {
@@ -28,8 +27,7 @@ pub async fn counts(tx: &Tx, organization: OrganizationId, since: Timestamp) -> 
     })
 }
 
-/// The newest mails of an organization that were given up, or that failed and are tried again; with whether they are
-/// given up.
+/// Returns an organization's newest mails whose last attempt failed. The flag is `true` if the mail won't be retried.
 pub async fn failed(tx: &Tx, organization: OrganizationId, limit: u64) -> Result<Vec<(Mail, bool)>, Error> {
     let rows = rows::Entity::find()
         .filter(C::OrganizationId.eq(organization.0))

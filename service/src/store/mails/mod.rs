@@ -1,4 +1,5 @@
-//! Mails to members: an outbox table (see [`super::lease`]). A mail waits until it's sent, dropped or given up.
+//! The outbox table of emails to members (see [`super::lease`]). A mail waits until it's sent, is dropped, or fails for
+//! good.
 
 mod due;
 mod enqueueing;
@@ -19,30 +20,29 @@ use messages::mail::Occasion;
 use rows::Column as C;
 use uuid::Uuid;
 
-/// Waits to be sent, or to be tried again.
+/// The mail waits for its first attempt or a retry.
 const WAITING: &str = "waiting";
-/// The mail server has it.
+/// The mail server accepted the mail.
 const SENT: &str = "sent";
-/// It was given up.
+/// Sending failed, and won't be retried.
 const FAILED: &str = "failed";
-/// What it told was read, became handled or was not wanted any more before it was sent.
+/// The mail became unnecessary before it was sent: its notification was read, handled or turned off.
 const DROPPED: &str = "dropped";
 
-/// A mail as it is kept.
+/// A row of the mail outbox.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mail {
     pub id: Uuid,
     pub organization: OrganizationId,
     pub member: MemberId,
-    /// The request that it tells of.
+    /// The request that the mail is about.
     pub request: Option<RequestId>,
-    /// The event that it tells of; `None` for time, and for a change of membership.
+    /// The event that the mail is about. `None` for time-based mails and membership changes.
     pub event: Option<EventId>,
     pub occasion: Occasion,
-    /// How many attempts were begun.
+    /// The number of attempts that were started.
     pub attempts: u32,
     pub created_at: Timestamp,
-    /// Why the last attempt failed.
     pub last_error: Option<String>,
 }
 
@@ -53,7 +53,7 @@ fn of_row(row: rows::Model) -> Result<Mail, Error> {
         member: MemberId(row.member_id),
         request: row.request_id.map(RequestId),
         event: row.event_id.map(EventId),
-        occasion: row.occasion.parse().map_err(|()| Error::internal("an unknown occasion for a mail"))?,
+        occasion: row.occasion.parse().map_err(|()| Error::internal("a stored mail has an unknown occasion"))?,
         attempts: row.attempts.unsigned_abs(),
         created_at: row.created_at,
         last_error: row.last_error,

@@ -1,4 +1,4 @@
-//! Where mails stand after an attempt, or after what somebody did.
+//! Changes the state of queued mails, and purges old ones.
 
 use super::{C, DROPPED, FAILED, SENT, WAITING, rows};
 use crate::Error;
@@ -33,7 +33,7 @@ pub async fn settle(
     Ok(())
 }
 
-/// Gives up what was due before an instant and still waits.
+/// Marks waiting mails as failed if they were due before `before`.
 pub async fn give_up(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(FAILED))
@@ -46,7 +46,7 @@ pub async fn give_up(tx: &Tx, before: Timestamp) -> Result<(), Error> {
     Ok(())
 }
 
-/// Keeps that mails are not needed any more.
+/// Drops mails that are no longer needed.
 pub async fn discard(tx: &Tx, ids: &[Uuid]) -> Result<(), Error> {
     rows::Entity::update_many()
         .col_expr(C::State, Expr::value(DROPPED))
@@ -57,8 +57,8 @@ pub async fn discard(tx: &Tx, ids: &[Uuid]) -> Result<(), Error> {
     Ok(())
 }
 
-/// Lets mails of an organization that were given up wait again, with all their attempts: one, or all of them. Gives
-/// how many.
+/// Requeues an organization's failed mails, or only `mail_id`, and resets their attempts. Returns the number of
+/// requeued mails.
 pub async fn retry(tx: &Tx, organization: OrganizationId, one: Option<Uuid>, now: Timestamp) -> Result<u64, Error> {
     let which = one.map_or_else(Condition::all, |id| Condition::all().add(C::Id.eq(id)));
     let result = rows::Entity::update_many()
@@ -73,7 +73,7 @@ pub async fn retry(tx: &Tx, organization: OrganizationId, one: Option<Uuid>, now
     Ok(result.rows_affected)
 }
 
-/// Removes what was made before an instant and does not wait any more, a piece at a time. Gives how many.
+/// Deletes up to `limit` finished mails that were created before `before`, and returns the number deleted.
 pub async fn purge(tx: &Tx, before: Timestamp, limit: u64) -> Result<u64, Error> {
     let finished = rows::Entity::find().filter(C::State.is_in([SENT, DROPPED, FAILED]));
     lease::purge(tx, finished.filter(C::CreatedAt.lt(before)), limit).await

@@ -1,5 +1,5 @@
-//! Requests whose approvers are so many that nobody should wait until each is notified. A row, written with the request,
-//! says so, and a worker notifies them soon after.
+//! Defers the notifications of a request that has too many approvers to notify in its own transaction. That transaction
+//! writes one row instead, and a worker notifies the approvers shortly afterwards.
 
 use super::{About, By, bring_up_to_date, open_of};
 use crate::Error;
@@ -11,24 +11,24 @@ use sea_orm::sea_query::OnConflict;
 use sea_orm::{EntityTrait, QueryOrder, QuerySelect, Set};
 use std::collections::BTreeSet;
 
-/// Notifications that are still to be brought up to date.
+/// A deferred update of a request's "waiting" notifications.
 #[derive(Clone, Debug)]
 pub struct Late {
     pub by: By,
-    /// The members for whom it is no news.
+    /// The members who already know, so their notification is stored as read.
     pub knowing: BTreeSet<MemberId>,
-    /// Whether those who were notified before are notified again.
+    /// Whether members who were already notified are notified again.
     pub again: bool,
-    /// Whether the request was pending and is no more.
+    /// Whether the request has stopped being pending.
     pub ended: bool,
 }
 
-/// Leaves a request to the worker.
+/// Queues an update for the worker, merging it with any update that is already queued for the request.
 pub(super) async fn put(tx: &Tx, about: About, late: Late) -> Result<(), Error> {
     use rows::Column as C;
     let earlier = of_request(tx, about.request).await?;
     let again = late.again || earlier.as_ref().is_some_and(|earlier| earlier.again);
-    // A change of membership tells nothing by itself: the event before it is still to be told.
+    // A membership change has no event of its own, so keep the earlier event, which no one has been notified of yet.
     let before = earlier.as_ref().map(|earlier| earlier.by).filter(|_| late.by.event.is_none());
     let by = before.unwrap_or(late.by);
     let knowing = late.knowing.into_iter().chain(earlier.into_iter().flat_map(|earlier| earlier.knowing)).collect();
@@ -47,7 +47,7 @@ pub(super) async fn put(tx: &Tx, about: About, late: Late) -> Result<(), Error> 
     Ok(())
 }
 
-/// The requests that wait for the worker, the oldest first.
+/// Returns the requests that have deferred notifications, the oldest first.
 pub async fn due(tx: &Tx, limit: u64) -> Result<Vec<About>, Error> {
     let rows = rows::Entity::find().order_by_asc(rows::Column::At).limit(limit).all(&**tx).await?;
     let about = |row: rows::Model| About {
@@ -57,14 +57,13 @@ pub async fn due(tx: &Tx, limit: u64) -> Result<Vec<About>, Error> {
     Ok(rows.into_iter().map(about).collect())
 }
 
-/// What is left to do for a request.
 pub async fn of_request(tx: &Tx, request: RequestId) -> Result<Option<Late>, Error> {
     let Some(row) = rows::Entity::find_by_id(request.0).one(&**tx).await? else { return Ok(None) };
     let by = By { event: row.event_id.map(EventId), at: row.at };
     Ok(Some(Late { by, knowing: json::read(&row.knowing)?, again: row.again, ended: row.ended }))
 }
 
-/// Notifies at most `limit` of the members for whom a request waits `on`; true where none is left.
+/// Notifies at most `limit` of the request's `approvers`. Returns `true` if none remain.
 pub async fn write_some(
     tx: &Tx,
     about: About,

@@ -1,7 +1,7 @@
-//! What members are told of requests: one row for each member, request and kind.
+//! Stores notifications about requests, in one row per member, request and kind.
 //!
-//! Rows are written where the request is written, in bulk: an organization in which everyone may
-//! review tells many at once. When a row is written again it is as new.
+//! Rows are written in the request's transaction, in bulk, because a request can have a whole organization as its
+//! approvers. Writing a row again resets it to a new notification.
 
 mod late;
 mod read;
@@ -33,16 +33,16 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QuerySelect, Set};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// For how many members the notifications that a request waits are brought up to date with the request. Where there are
-/// more, a worker does it soon after.
+/// The maximum number of members whose "waiting" notifications are updated in the request's transaction. With more
+/// members, a worker updates them shortly afterwards.
 const AT_ONCE: usize = 100;
 
-/// What is expected of members until a request is decided.
+/// The kinds that ask a member to act. They become handled when the request is no longer pending.
 const SETTLED: [NotificationKind; 3] =
     [NotificationKind::Waiting, NotificationKind::Escalated, NotificationKind::Expiring];
 
-/// Tells everyone who must hear of an outcome that is being recorded. `ids` are those of its events,
-/// and `acting` whose act it is.
+/// Writes the notifications for an outcome that is being recorded. `event_ids` are the ids of the outcome's events, in
+/// order.
 pub async fn tell(
     tx: &Tx,
     organization: OrganizationId,
@@ -68,13 +68,14 @@ pub async fn tell(
     let about = About { organization, request };
     let pending = |request: &Request| request.state.name() == StateName::Pending;
     let (was, is) = (before.is_some_and(pending), pending(&outcome.request));
-    // What was decided before waits for nobody. A worker may still have to say so, with the event that decided it.
+    // A request that was already decided waits for no one. A worker might still have to record that, with the deciding
+    // event.
     let waiting = heard.waiting.filter(|_| was || is);
     if let Some((waiting, (at, event))) = waiting.and_then(|waiting| told(waiting.event).map(|told| (waiting, told))) {
         let by = By { event: Some(event), at };
         let ended = was && !is;
         let known = if ended {
-            // Who takes part is told what came of it as such.
+            // Participants get a separate notification with the result.
             let reviewers = outcome.request.reviews.iter().flat_map(|review| [review.by, review.name().of]);
             let part = reviewers.chain([outcome.request.requester]);
             acting.members.iter().copied().chain(part).collect()
@@ -96,24 +97,24 @@ pub async fn tell(
     Ok(())
 }
 
-/// Whose act something is.
+/// The members who caused an outcome, and so don't need to be notified of it.
 #[derive(Clone, Debug, Default)]
 pub struct Acting {
-    /// In person or through a token, which acts for its owner: what follows is no news to them.
+    /// The members who acted in person or through one of their tokens.
     members: BTreeSet<MemberId>,
-    /// In person. That a request waits for them, too, and how an execution ended is known to these alone: no token approves
-    /// for its owner, or knew the end before.
+    /// The members who acted in person. Only they already know that a request also waits for them, or how a run ended.
+    /// A token can't approve for its owner, and its owner doesn't see the result.
     in_person: BTreeSet<MemberId>,
 }
 
 impl Acting {
-    /// And who acted in an outcome.
+    /// Adds the actors of an outcome's events.
     #[must_use]
     pub fn and(mut self, outcome: &Outcome) -> Self {
         for event in outcome.events() {
             self.members.extend(event.actor.member_id());
             self.in_person.extend(event.actor.member_id().filter(|_| event.actor.token_id().is_none()));
-            // A pipeline acts for the member who started its job, too.
+            // A pipeline also acts for the member who started its job.
             let by_pipeline = event.actor.token_id().is_some() && event.actor == outcome.request.opener();
             self.members.extend(by_pipeline.then_some(outcome.request.requester));
         }
@@ -121,24 +122,24 @@ impl Acting {
     }
 }
 
-/// Which request of which organization is told of.
+/// Identifies the request that a notification is about.
 #[derive(Clone, Copy, Debug)]
 pub struct About {
     pub organization: OrganizationId,
     pub request: RequestId,
 }
 
-/// What brought a notification about, and when.
+/// The event that caused a notification, and its time.
 #[derive(Clone, Copy, Debug)]
 pub struct By {
-    /// `None` for time, and for a change of membership.
+    /// `None` if the cause is a timer or a membership change.
     pub event: Option<EventId>,
     pub at: Timestamp,
 }
 
-/// Brings the notifications that a request waits up to date: members for whom it waits anew are told,
-/// and everyone else's becomes handled. For members who `know` it is no news. When it has `ended` (it was pending and is
-/// no more), that it expires soon and was escalated is handled, too.
+/// Updates a request's "waiting" notifications. Notifies new approvers, and marks the notifications of former approvers
+/// as handled. Members in `already_aware` get theirs marked as read. If the request has `ended`, meaning it's no longer
+/// pending, its expiry and escalation notifications become handled too.
 pub async fn settle(
     tx: &Tx,
     about: About,
@@ -154,7 +155,7 @@ pub async fn settle(
         _ => BTreeSet::new(),
     };
     if waiting.on.len().max(open.len()) > AT_ONCE {
-        // People who act see the change at once.
+        // Don't defer the actors' own notifications, so they see the change immediately.
         let done: Vec<MemberId> = know.difference(&waiting.on).copied().collect();
         let kinds: &[NotificationKind] = if ended { &SETTLED } else { &[NotificationKind::Waiting] };
         handle(tx, about.request, kinds, Some(&done), by).await?;
@@ -163,8 +164,8 @@ pub async fn settle(
     bring_up_to_date(tx, about, waiting, open, know, by, ended, None).await.map(drop)
 }
 
-/// Does what [`settle`] says, at once. `open` are the members who are told already that it waits for them. Notifies at most
-/// `limit` members; false where others are left.
+/// Does the work of [`sync_waiting`] without deferring it. `open` holds the members who already have an unhandled
+/// "waiting" notification. Notifies at most `limit` members, and returns `false` if more remain.
 async fn bring_up_to_date(
     tx: &Tx,
     about: About,
@@ -176,7 +177,7 @@ async fn bring_up_to_date(
     limit: Option<usize>,
 ) -> Result<bool, Error> {
     let muted = muted(tx, about.organization, NotificationKind::Waiting).await?;
-    // Of those who are notified again, a call before this one may have reached some.
+    // When notifying everyone again, skip the members that an earlier batch has reached.
     let told = match (waiting.again, limit) {
         (false, _) => open.clone(),
         (true, None) => BTreeSet::new(),
@@ -188,7 +189,7 @@ async fn bring_up_to_date(
     fresh.truncate(limit.unwrap_or(usize::MAX));
     put(tx, about, NotificationKind::Waiting, fresh, by).await?;
     if ended {
-        // Those to whom it was mailed that it waits are mailed what came of it, needed to the end or not.
+        // Everyone who got a "waiting" email gets the result by email, even if their approval was no longer needed.
         mails::enqueue_handled(tx, about, know, by).await?;
         handle(tx, about.request, &SETTLED, None, by).await?;
         return Ok(all);
@@ -198,7 +199,8 @@ async fn bring_up_to_date(
     Ok(all)
 }
 
-/// Tells members something, as news unless the flag beside them says that they know it.
+/// Inserts or resets a notification for each recipient. If a recipient's flag is `true`, they already know, so the
+/// notification is stored as read and isn't emailed.
 pub async fn put(
     tx: &Tx,
     about: About,
@@ -233,7 +235,7 @@ pub async fn put(
     Ok(())
 }
 
-/// Marks what was expected of members (of all, or of these) as handled. It counts as read from then on.
+/// Marks a request's notifications of these kinds as handled and read, for `members` or, if `None`, for everyone.
 async fn handle(
     tx: &Tx,
     request: RequestId,
@@ -260,7 +262,8 @@ async fn handle(
     Ok(())
 }
 
-/// Some of the members who are told that a request waits for them: since then, if a time is given.
+/// Returns up to `limit` members with an unhandled "waiting" notification for the request, optionally only those
+/// notified since `since`.
 async fn open_of(
     tx: &Tx,
     request: RequestId,
@@ -284,7 +287,7 @@ async fn open_of(
     Ok(rows.into_iter().map(MemberId).collect())
 }
 
-/// Those who commented on a request or reviewed it.
+/// Returns the members who commented on a request or reviewed it.
 async fn talked(tx: &Tx, request: RequestId) -> Result<BTreeSet<MemberId>, Error> {
     let kinds = [EventKind::RequestCommented, EventKind::RequestReviewed];
     let rows: Vec<Option<Uuid>> = events::Entity::find()

@@ -1,4 +1,4 @@
-//! A member's own notifications.
+//! Lists a member's own notifications, and marks them as read.
 
 use super::super::entities::{events, notifications, requests};
 use super::super::{Tx, actions, alerts, facts, json, superseding};
@@ -21,7 +21,7 @@ use std::fmt;
 use std::str::FromStr;
 use uuid::Uuid;
 
-/// Where a notification stands in its list: `<microseconds>_<id>`.
+/// A notification's position in the list, formatted as `<microseconds>_<id>`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Position {
     pub at: Timestamp,
@@ -43,7 +43,7 @@ impl FromStr for Position {
     }
 }
 
-/// The caller's notifications, the newest first.
+/// Returns a page of the caller's notifications, the newest first.
 pub async fn find(
     tx: &Tx,
     caller: &Caller,
@@ -62,7 +62,7 @@ pub async fn find(
     Ok(query.order_by_desc(C::At).order_by_desc(C::Id).limit(limit).all(&**tx).await?)
 }
 
-/// The caller's of these requests.
+/// Returns the caller's notifications about these requests.
 pub async fn of_member(
     tx: &Tx,
     caller: &Caller,
@@ -71,17 +71,17 @@ pub async fn of_member(
     Ok(own(caller).filter(C::RequestId.is_in(requests.into_iter().map(|id| id.0))).all(&**tx).await?)
 }
 
-/// How much the caller hasn't read.
 #[derive(Clone, Copy, Debug)]
 pub struct Unread {
     pub notifications: u64,
     pub alerts: u64,
 }
 
-/// Counts the caller's unread notifications and alerts in one statement, since every page shows both. Each count stops at
-/// `most`.
+/// Counts the caller's unread notifications and alerts in one statement, since every page shows both. Each count stops
+/// at `max_count`.
 pub async fn unread(tx: &Tx, caller: &Caller, most: Option<u64>) -> Result<Unread, Error> {
-    // There can be thousands. Without the organization, which the member implies, the index alone answers.
+    // There can be thousands. The member implies the organization, and leaving that filter out allows an index-only
+    // scan.
     let theirs = notifications::Entity::find().filter(C::MemberId.eq(caller.member.0)).filter(C::ReadAt.is_null());
     let count = |mut rows: SelectStatement| {
         rows.clear_selects().expr(Expr::value(1));
@@ -94,31 +94,29 @@ pub async fn unread(tx: &Tx, caller: &Caller, most: Option<u64>) -> Result<Unrea
     };
     let mut query = Query::select();
     query.expr(count(theirs.into_query())).expr(count(alerts::select_unread(caller).into_query()));
-    let counts = tx.query_one(&query).await?.ok_or_else(|| Error::internal("a count has a row"))?;
+    let counts = tx.query_one(&query).await?.ok_or_else(|| Error::internal("the count query returned no row"))?;
     let (notifications, alerts): (i64, i64) = counts.try_get_many_by_index()?;
     Ok(Unread { notifications: notifications.unsigned_abs(), alerts: alerts.unsigned_abs() })
 }
 
-/// Whether the caller has unread ones of a request.
 pub async fn any_unread_of(tx: &Tx, caller: &Caller, request: RequestId) -> Result<bool, Error> {
     let of = own(caller).filter(C::RequestId.eq(request.0)).filter(C::ReadAt.is_null());
     Ok(of.limit(1).one(&**tx).await?.is_some())
 }
 
-/// Marks the caller's with these ids as read; others are not touched.
+/// Marks these notifications as read. Ignores ids that belong to other members.
 pub async fn mark_read(tx: &Tx, caller: &Caller, ids: &[NotificationId], now: Timestamp) -> Result<(), Error> {
     marked(tx, caller, now).filter(C::Id.is_in(ids.iter().map(|id| id.0))).exec(&**tx).await?;
     Ok(())
 }
 
-/// Marks all of the caller's as read, but for what came after `until`.
+/// Marks all the caller's notifications as read, except those newer than `until`.
 pub async fn mark_all_read(tx: &Tx, caller: &Caller, until: Option<Timestamp>, now: Timestamp) -> Result<(), Error> {
     let until = until.map_or(Condition::all(), |until| Condition::all().add(C::At.lte(until)));
     marked(tx, caller, now).filter(until).exec(&**tx).await?;
     Ok(())
 }
 
-/// Marks the caller's of a request as read.
 pub async fn mark_read_of(tx: &Tx, caller: &Caller, request: RequestId, now: Timestamp) -> Result<(), Error> {
     marked(tx, caller, now).filter(C::RequestId.eq(request.0)).exec(&**tx).await?;
     Ok(())
@@ -131,7 +129,7 @@ fn own(caller: &Caller) -> Select<notifications::Entity> {
 }
 
 fn marked(tx: &Tx, caller: &Caller, now: Timestamp) -> UpdateMany<notifications::Entity> {
-    // Other tabs of the reader count anew.
+    // Make the reader's other tabs refresh their counts.
     tx.changed(caller.organization);
     notifications::Entity::update_many()
         .col_expr(C::ReadAt, Expr::value(now))
@@ -140,7 +138,7 @@ fn marked(tx: &Tx, caller: &Caller, now: Timestamp) -> UpdateMany<notifications:
         .filter(C::ReadAt.is_null())
 }
 
-/// The notifications as their reader sees them.
+/// Builds the views of notifications for their recipient.
 pub async fn views(
     tx: &Tx,
     system: &System,
@@ -150,8 +148,8 @@ pub async fn views(
     Ok(with_fates(tx, system, caller, rows).await?.into_iter().map(|(view, ..)| view).collect())
 }
 
-/// The notifications as their reader sees them, each with what became of its request by what it tells: see
-/// [`Notice::fate`].
+/// Builds the views of notifications for emails. Each comes with a phrase for the request's outcome (see
+/// [`Notice::fate`]) and the event's text as plain text.
 pub async fn with_fates(
     tx: &Tx,
     system: &System,
@@ -172,7 +170,7 @@ pub async fn with_fates(
     }
     let view = |row: notifications::Model| {
         let request = requests.get(&row.request_id);
-        let (request, newest) = request.ok_or_else(|| Error::internal("a notification without its request"))?;
+        let (request, newest) = request.ok_or_else(|| Error::internal("a notification's request is missing"))?;
         view(row, request, newest.map(|(_, number)| number), &told, system, caller)
     };
     rows.into_iter().map(view).collect()
@@ -188,7 +186,7 @@ fn view(
 ) -> Result<(NotificationView, Option<&'static str>, Option<String>), Error> {
     let own = request.requester_id == caller.member.0;
     let request = notified(system, request)?;
-    let kind: NotificationKind = row.kind.parse().map_err(|()| Error::internal("an unknown kind of notification"))?;
+    let kind: NotificationKind = row.kind.parse().map_err(|()| Error::internal("a stored notification has an unknown kind"))?;
     let notice = Notice {
         kind,
         own,
@@ -229,8 +227,9 @@ fn notified(system: &System, request: &requests::Model) -> Result<NotifiedReques
     })
 }
 
-/// The events that notifications tell of, and the names of who acted. What cannot be read has no words.
+/// The events that notifications refer to, with the roster for naming their actors.
 struct Told {
+    /// The actor and details of each event, by id. The details are `None` if they are unreadable.
     events: BTreeMap<Uuid, (Option<Uuid>, Option<Happening>)>,
     roster: Roster,
 }

@@ -1,4 +1,4 @@
-//! What members want to be told, by which channel, and when.
+//! Stores members' notification preferences: muted kinds, email opt-outs and quiet hours.
 
 use super::super::Tx;
 use super::super::entities::{muted_notifications as muted, quiet_hours, unmailed_notifications as unmailed};
@@ -9,7 +9,7 @@ use governance::ids::{MemberId, OrganizationId};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 use std::collections::BTreeSet;
 
-/// The members of an organization who do not want a kind.
+/// Returns the members who muted this kind of notification.
 pub async fn muted(tx: &Tx, organization: OrganizationId, kind: NotificationKind) -> Result<BTreeSet<MemberId>, Error> {
     Ok(snapshot(tx, organization).await?.facts.muted.get(&kind).cloned().unwrap_or_default())
 }
@@ -19,13 +19,12 @@ pub(in crate::store) async fn read_muted(tx: &Tx, organization: OrganizationId) 
     Ok(opt_outs(rows.into_iter().map(|row| (row.member_id, row.kind))))
 }
 
-/// The kinds that the caller does not want.
 pub async fn muted_by(tx: &Tx, caller: &Caller) -> Result<BTreeSet<NotificationKind>, Error> {
     let rows = muted::Entity::find().filter(muted::Column::MemberId.eq(caller.member.0)).all(&**tx).await?;
     Ok(rows.into_iter().filter_map(|row| row.kind.parse().ok()).collect())
 }
 
-/// Sets the kinds that the caller does not want.
+/// Replaces the kinds that the caller has muted.
 pub async fn set_muted(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKind>) -> Result<(), Error> {
     muted::Entity::delete_many().filter(muted::Column::MemberId.eq(caller.member.0)).exec(&**tx).await?;
     let rows = kinds.iter().map(|kind| muted::ActiveModel {
@@ -40,13 +39,13 @@ pub async fn set_muted(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKi
     Ok(())
 }
 
-/// The kinds that a member does not want by email.
+/// Returns the kinds that a member doesn't want by email.
 pub async fn unmailed_by(tx: &Tx, member: MemberId) -> Result<BTreeSet<NotificationKind>, Error> {
     let rows = unmailed::Entity::find().filter(unmailed::Column::MemberId.eq(member.0)).all(&**tx).await?;
     Ok(rows.into_iter().filter_map(|row| row.kind.parse().ok()).collect())
 }
 
-/// Sets the kinds that the caller does not want by email.
+/// Replaces the kinds that the caller doesn't want by email.
 pub async fn set_unmailed(tx: &Tx, caller: &Caller, kinds: &BTreeSet<NotificationKind>) -> Result<(), Error> {
     unmailed::Entity::delete_many().filter(unmailed::Column::MemberId.eq(caller.member.0)).exec(&**tx).await?;
     let rows = kinds.iter().map(|kind| unmailed::ActiveModel {
@@ -61,16 +60,15 @@ pub async fn set_unmailed(tx: &Tx, caller: &Caller, kinds: &BTreeSet<Notificatio
     Ok(())
 }
 
-/// When a member wants no email.
+/// Returns the hours in which a member doesn't want email.
 pub async fn quiet_hours_of(tx: &Tx, member: MemberId) -> Result<Option<QuietHours>, Error> {
     let Some(row) = quiet_hours::Entity::find_by_id(member.0).one(&**tx).await? else { return Ok(None) };
     let hour = |hour: i32| u8::try_from(hour).or_internal();
     let zone = row.timezone.parse().or_internal()?;
     let hours = QuietHours::new("quietHours", hour(row.from_hour)?, hour(row.to_hour)?, zone);
-    hours.map(Some).map_err(|_| Error::internal("quiet hours that cannot be"))
+    hours.map(Some).map_err(|_| Error::internal("the stored quiet hours are invalid"))
 }
 
-/// Sets when the caller wants no email.
 pub async fn set_quiet_hours(tx: &Tx, caller: &Caller, hours: Option<&QuietHours>) -> Result<(), Error> {
     quiet_hours::Entity::delete_by_id(caller.member.0).exec(&**tx).await?;
     if let Some(hours) = hours {

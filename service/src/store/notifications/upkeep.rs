@@ -1,4 +1,5 @@
-//! What upkeep reads and writes: changes of membership, deadlines that come near, and old rows.
+//! Queries for the periodic maintenance of notifications: applying membership changes, warning of expiry, and purging
+//! old rows.
 
 use super::super::Tx;
 use super::super::entities::{events, expiry_warnings, notification_sweeps, notifications, organizations, requests};
@@ -17,14 +18,13 @@ use sea_orm::{
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// An organization, as far as its upkeep needs to know it.
+/// An organization's id, with the lifetime of its pending requests.
 #[derive(Clone, Copy, Debug)]
 pub struct Kept {
     pub id: OrganizationId,
     pub request_ttl: TimeDelta,
 }
 
-/// Every organization.
 pub async fn organizations(tx: &Tx) -> Result<Vec<Kept>, Error> {
     let rows: Vec<(Uuid, i64)> = organizations::Entity::find()
         .select_only()
@@ -36,23 +36,23 @@ pub async fn organizations(tx: &Tx) -> Result<Vec<Kept>, Error> {
     Ok(rows.into_iter().map(kept).collect())
 }
 
-/// How far changes of membership are reflected. They are counted by the sequences of their events.
+/// The progress of applying membership changes to the notifications of pending requests. Changes are identified by the
+/// sequence numbers of their events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sweep {
-    /// Reflected on every pending request.
+    /// The last change that is applied to all pending requests.
     pub done: i64,
-    /// Being reflected: up to this sequence, on the requests that are not numbered below `before`.
+    /// The last change that the running sweep applies, if a sweep is running.
     pub target: Option<i64>,
+    /// The running sweep continues with the requests numbered below this.
     pub before: Option<i64>,
 }
 
-/// How far an organization's are.
 pub async fn sweep(tx: &Tx, organization: OrganizationId) -> Result<Sweep, Error> {
     let row = notification_sweeps::Entity::find_by_id(organization.0).one(&**tx).await?;
     Ok(row.map(|row| Sweep { done: row.done, target: row.target, before: row.before }).unwrap_or_default())
 }
 
-/// Keeps how far they are.
 pub async fn save_sweep(tx: &Tx, organization: OrganizationId, sweep: Sweep) -> Result<(), Error> {
     use notification_sweeps::Column as C;
     let row = notification_sweeps::ActiveModel {
@@ -66,7 +66,7 @@ pub async fn save_sweep(tx: &Tx, organization: OrganizationId, sweep: Sweep) -> 
     Ok(())
 }
 
-/// The sequence of the last change of membership after this one, if there was any.
+/// Returns the sequence number of the latest membership change, if there is one after `after`.
 pub async fn last_change_of_membership(
     tx: &Tx,
     organization: OrganizationId,
@@ -84,7 +84,7 @@ pub async fn last_change_of_membership(
     Ok(last.flatten())
 }
 
-/// Pending requests with numbers below `before`, the newest first.
+/// Returns pending requests with numbers below `before`, the newest first.
 pub async fn pending(
     tx: &Tx,
     organization: OrganizationId,
@@ -101,7 +101,7 @@ pub async fn pending(
     of_rows(tx, query.order_by_desc(requests::Column::Number).limit(limit).all(&**tx).await?, now).await
 }
 
-/// Who is told of each of these requests that it waits for them.
+/// Returns, for each request, the members who have an unhandled "waiting" notification.
 pub async fn open_waits(
     tx: &Tx,
     ids: impl IntoIterator<Item = RequestId>,
@@ -123,8 +123,8 @@ pub async fn open_waits(
     Ok(open)
 }
 
-/// Pending requests of an organization whose deadline comes before `until`, and of which that was not
-/// told yet; the nearest first.
+/// Returns the pending requests that expire before `until` and have had no expiry warning yet, the earliest deadline
+/// first.
 pub async fn due_for_warning(
     tx: &Tx,
     organization: OrganizationId,
@@ -154,7 +154,7 @@ pub async fn due_for_warning(
     Ok(rows.into_iter().map(RequestId).collect())
 }
 
-/// Keeps that it was told of a request that it expires soon; false where it had been before.
+/// Records that a request's expiry warning was sent. Returns `false` if it was already recorded.
 pub async fn warned(tx: &Tx, request: RequestId, now: Timestamp) -> Result<bool, Error> {
     let known = expiry_warnings::Entity::find_by_id(request.0).one(&**tx).await?;
     if known.is_none() {
@@ -164,11 +164,11 @@ pub async fn warned(tx: &Tx, request: RequestId, now: Timestamp) -> Result<bool,
     Ok(known.is_none())
 }
 
-/// Notifications to which nothing happened since `before` and whose request has ended, the oldest first.
+/// Locks and returns the notifications of ended requests that haven't changed since `before`, the oldest first.
 pub async fn old(tx: &Tx, before: Timestamp, limit: u64) -> Result<Vec<NotificationId>, Error> {
     let old: Vec<Uuid> = select_old(before)
         .limit(limit)
-        // Those that somebody marks at this moment are left for the next time: nobody waits here.
+        // Don't wait for rows that someone is marking as read. The next run purges them.
         .lock_with_behavior(LockType::Update, LockBehavior::SkipLocked)
         .into_tuple()
         .all(&**tx)
@@ -176,7 +176,7 @@ pub async fn old(tx: &Tx, before: Timestamp, limit: u64) -> Result<Vec<Notificat
     Ok(old.into_iter().map(NotificationId).collect())
 }
 
-/// Whether [`old`] would find any.
+/// Returns whether [`lock_purgeable`] has anything to find.
 pub async fn any_old(tx: &Tx, before: Timestamp) -> Result<bool, Error> {
     let any: Option<Uuid> = select_old(before).limit(1).into_tuple().one(&**tx).await?;
     Ok(any.is_some())
@@ -200,7 +200,6 @@ fn select_old(before: Timestamp) -> Select<notifications::Entity> {
         .order_by_asc(C::At)
 }
 
-/// Removes notifications.
 pub async fn forget(tx: &Tx, ids: &[NotificationId]) -> Result<(), Error> {
     let these = notifications::Column::Id.is_in(ids.iter().map(|id| id.0));
     notifications::Entity::delete_many().filter(these).exec(&**tx).await?;

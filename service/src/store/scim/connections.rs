@@ -1,4 +1,5 @@
-//! The providers that manage an organization's people. Of a token, only the hash is kept.
+//! Stores the SCIM connections through which identity providers manage an organization's members. Only token hashes are
+//! stored.
 
 use crate::Error;
 use crate::store::Tx;
@@ -9,7 +10,7 @@ use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use uuid::Uuid;
 
-/// One provider in one organization.
+/// The connection of one identity provider to one organization.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Connection {
     pub id: Uuid,
@@ -27,22 +28,21 @@ impl From<Model> for Connection {
     }
 }
 
-/// The connections of an organization, the oldest first.
+/// Returns an organization's connections, the oldest first.
 pub async fn of_organization(tx: &Tx, organization: OrganizationId) -> Result<Vec<Connection>, Error> {
     all(tx, C::OrganizationId.eq(organization.0)).await
 }
 
-/// The connections of a provider, in all organizations.
+/// Returns a provider's connections in all organizations.
 pub async fn of_issuer(tx: &Tx, issuer: &str) -> Result<Vec<Connection>, Error> {
     all(tx, C::Issuer.eq(issuer)).await
 }
 
-/// The connection of a provider in an organization.
 pub async fn find(tx: &Tx, organization: OrganizationId, issuer: &str) -> Result<Option<Connection>, Error> {
     Ok(of_organization(tx, organization).await?.into_iter().find(|connection| connection.issuer == issuer))
 }
 
-/// The connection whose token has this hash.
+/// Finds a connection by the hash of its token.
 pub async fn by_hash(tx: &Tx, hash: &str) -> Result<Option<Connection>, Error> {
     Ok(all(tx, C::SecretHash.eq(hash)).await?.pop())
 }
@@ -52,7 +52,7 @@ pub(super) async fn all(tx: &Tx, which: Expr) -> Result<Vec<Connection>, Error> 
     Ok(rows.into_iter().map(Connection::from).collect())
 }
 
-/// Adds a connection, or replaces its token and org role.
+/// Inserts a connection, or replaces its token and org role.
 pub async fn save(tx: &Tx, connection: Connection) -> Result<(), Error> {
     let Connection { id, organization, issuer, role, secret_hash, last_used_at } = connection;
     let row = Model { id, organization_id: organization.0, issuer, role_id: role.0, secret_hash, last_used_at };
@@ -61,13 +61,12 @@ pub async fn save(tx: &Tx, connection: Connection) -> Result<(), Error> {
     Ok(())
 }
 
-/// Notes a call.
 pub async fn used(tx: &Tx, id: Uuid, now: Timestamp) -> Result<(), Error> {
     Entity::update_many().col_expr(C::LastUsedAt, Expr::value(now)).filter(C::Id.eq(id)).exec(&**tx).await?;
     Ok(())
 }
 
-/// Removes a connection with its users and groups.
+/// Deletes a connection with its users and groups.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())

@@ -1,4 +1,4 @@
-//! The groups that providers sent.
+//! Stores the groups that identity providers send over SCIM.
 
 use super::{Lookup, Resource};
 use crate::Error;
@@ -12,7 +12,7 @@ use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// Which of a group's users to read with it.
+/// Selects which of a group's users are loaded with it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WithUsers {
     All,
@@ -20,7 +20,7 @@ pub enum WithUsers {
     None,
 }
 
-/// Groups, the oldest first.
+/// Returns the matching groups, the oldest first.
 pub async fn find(
     tx: &Tx,
     connection: Uuid,
@@ -49,7 +49,7 @@ pub async fn find(
     Ok(query.order_by_asc(C::Id).all(&**tx).await?.into_iter().map(group).collect())
 }
 
-/// Adds or replaces a group, which `had` these users.
+/// Inserts or replaces a group, and applies the difference between its users and `previous_users`.
 pub async fn save(tx: &Tx, connection: Uuid, group: &Resource<Group>, had: &BTreeSet<Uuid>) -> Result<(), Error> {
     let Group { display_name, external_id, users } = &group.attributes;
     let row = Model {
@@ -76,7 +76,6 @@ pub async fn save(tx: &Tx, connection: Uuid, group: &Resource<Group>, had: &BTre
     Ok(())
 }
 
-/// Removes a group.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())

@@ -1,4 +1,4 @@
-//! What providers send by SCIM. All of it changes only while its organization is locked.
+//! Stores the users and groups that identity providers send over SCIM. All writes need the organization's lock.
 
 pub mod connections;
 pub mod groups;
@@ -9,7 +9,7 @@ use governance::{Timestamp, names};
 use sea_orm::{ColumnTrait, Condition};
 use uuid::Uuid;
 
-/// A user or a group, with what Countersign adds to it.
+/// A SCIM user or group, with the id and timestamps that Countersign assigns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resource<T> {
     pub id: Uuid,
@@ -18,12 +18,12 @@ pub struct Resource<T> {
     pub changed_at: Timestamp,
 }
 
-/// Which users or groups to read.
+/// A filter for SCIM users or groups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lookup<'a> {
     All,
     Id(Uuid),
-    /// By a user's `userName` or a group's `displayName`, in any case.
+    /// Matches a user's `userName` or a group's `displayName`, ignoring case.
     Name(&'a str),
     ExternalId(&'a str),
 }
@@ -32,7 +32,7 @@ impl Lookup<'_> {
     fn condition<C: ColumnTrait>(self, id: C, name_key: C, external_id: C) -> Condition {
         match self {
             Self::All => Condition::all(),
-            // PostgreSQL refuses such a text, and none is stored.
+            // PostgreSQL rejects text with a NUL character. No stored value has one, so match nothing.
             Self::Name(text) | Self::ExternalId(text) if text.contains('\0') => Condition::all().add(id.is_null()),
             Self::Id(wanted) => Condition::all().add(id.eq(wanted)),
             Self::Name(wanted) => Condition::all().add(name_key.eq(names::key(wanted))),

@@ -1,4 +1,5 @@
-//! What a provider took from a member. It outlasts their user and the provider's token.
+//! Records that an identity provider deactivated a member or removed them from groups. The record outlives the SCIM
+//! user and the provider's token.
 
 use crate::Error;
 use crate::store::entities::members;
@@ -9,16 +10,16 @@ use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, EntityTrait, IntoActiveModel, QueryFilter, QuerySelect, QueryTrait};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What one provider took from one member.
+/// The access that one provider removed from one member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Removals {
-    /// Whether it deactivated them. Only then can it reactivate them.
+    /// Whether the provider deactivated the member. Only then can it reactivate them.
     pub deactivated: bool,
-    /// The groups that they left since a login last named their groups.
+    /// The groups that the member has left since a login last reported their groups.
     pub left_groups: BTreeSet<String>,
 }
 
-/// The groups that `only` one member left, or that each did.
+/// Returns the groups that each member has left. Set `only` to limit the result to one member.
 pub async fn left_groups(
     tx: &Tx,
     organization: OrganizationId,
@@ -34,7 +35,7 @@ pub async fn left_groups(
     rows.into_iter().map(|row| Ok((MemberId(row.member_id), json::read(&row.left_groups)?))).collect()
 }
 
-/// Changes a member's removals, and gives those from before.
+/// Updates a member's removals, and returns the previous value.
 pub async fn edit(
     tx: &Tx,
     member: MemberId,
@@ -57,12 +58,12 @@ pub async fn edit(
     Ok(before)
 }
 
-/// Whether any provider has a member deactivated.
+/// Returns whether any provider has deactivated the member.
 pub async fn is_deactivated(tx: &Tx, member: MemberId) -> Result<bool, Error> {
     Ok(Entity::find().filter(C::MemberId.eq(member.0)).filter(C::Deactivated.eq(true)).one(&**tx).await?.is_some())
 }
 
-/// Notes that someone reactivated a member by hand.
+/// Clears all providers' deactivation marks, after someone has manually reactivated the member.
 pub async fn reactivated(tx: &Tx, member: MemberId) -> Result<(), Error> {
     Entity::update_many()
         .col_expr(C::Deactivated, Expr::value(false))

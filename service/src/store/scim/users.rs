@@ -1,4 +1,4 @@
-//! The users that providers sent.
+//! Stores the users that identity providers send over SCIM.
 
 use super::connections::{self, Connection};
 use super::{Lookup, Resource};
@@ -16,22 +16,22 @@ use sea_orm::{
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// A user, and what Countersign made of it.
+/// A SCIM user, with the member that it's linked to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredUser {
     pub resource: Resource<User>,
-    /// What the provider said last.
+    /// The active flag that the provider last sent.
     pub active: bool,
     /// `None` until the person has joined.
     pub member: Option<MemberId>,
 }
 
-/// Users, the oldest first.
+/// Returns the matching users, the oldest first.
 pub async fn find(tx: &Tx, connection: Uuid, lookup: Lookup<'_>) -> Result<Vec<StoredUser>, Error> {
     all(tx, connection, lookup.condition(C::Id, C::NameKey, C::ExternalId)).await
 }
 
-/// The users with these ids. Unknown ids are left out.
+/// Returns the users with these ids. Skips unknown ids.
 pub async fn with_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result<Vec<StoredUser>, Error> {
     let mut found = Vec::new();
     for ids in Vec::from_iter(ids.iter().copied()).chunks(CHUNK) {
@@ -40,15 +40,16 @@ pub async fn with_ids(tx: &Tx, connection: Uuid, ids: &BTreeSet<Uuid>) -> Result
     Ok(found)
 }
 
-/// The user with an email address.
+/// Finds a user by their primary email address.
 pub async fn by_email(tx: &Tx, connection: Uuid, email: &str) -> Result<Option<StoredUser>, Error> {
     Ok(all(tx, connection, C::Email.eq(email)).await?.pop())
 }
 
-/// Returns the users who have an address as any of theirs. The one whose main address it is comes first.
+/// Returns the users who have this address as any of their email addresses. The user whose primary address it is comes
+/// first.
 pub async fn with_address(tx: &Tx, connection: Uuid, address: &str) -> Result<Vec<StoredUser>, Error> {
-    // The other addresses are only in the JSON, so this reads every user. It runs only for people who have no user.
-    // SQLite changes the case of ASCII letters only.
+    // Secondary addresses are only in the JSON, so this query scans all users. It runs only for people without a SCIM
+    // user. SQLite lowercases only ASCII letters.
     let pattern = if address.is_ascii() { format!("%{address}%") } else { "%".to_owned() };
     let in_json = Func::lower(Expr::col(C::Attributes)).like(pattern);
     let mut found = all(tx, connection, C::Email.eq(address).or(in_json)).await?;
@@ -57,7 +58,7 @@ pub async fn with_address(tx: &Tx, connection: Uuid, address: &str) -> Result<Ve
     Ok(found)
 }
 
-/// Passes a member's users on to another member, at each connection where that one has none.
+/// Moves a member's users to another member, in each connection where the other member has no user.
 pub async fn pass_on(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error> {
     let taken = Entity::find().filter(C::MemberId.eq(to.0)).select_only().column(C::ConnectionId).into_query();
     let update = Entity::update_many().col_expr(C::MemberId, Expr::value(to.0)).filter(C::MemberId.eq(from.0));
@@ -65,7 +66,6 @@ pub async fn pass_on(tx: &Tx, from: MemberId, to: MemberId) -> Result<(), Error>
     Ok(())
 }
 
-/// The user that stands for a member.
 pub async fn of_member(tx: &Tx, connection: Uuid, member: MemberId) -> Result<Option<StoredUser>, Error> {
     Ok(all(tx, connection, C::MemberId.eq(member.0)).await?.pop())
 }
@@ -83,12 +83,11 @@ async fn all(tx: &Tx, connection: Uuid, which: impl IntoCondition) -> Result<Vec
     query.all(&**tx).await?.into_iter().map(user).collect()
 }
 
-/// How many users are active.
 pub async fn count_active(tx: &Tx, connection: Uuid) -> Result<u64, Error> {
     Ok(Entity::find().filter(C::ConnectionId.eq(connection)).filter(C::Active.eq(true)).count(&**tx).await?)
 }
 
-/// The connections that manage a member with this login.
+/// Returns the connections that manage any member with this login.
 pub async fn managing(tx: &Tx, login: LoginId) -> Result<Vec<Connection>, Error> {
     let theirs = members::Entity::find().filter(members::Column::LoginId.eq(login.0));
     let users =
@@ -97,7 +96,7 @@ pub async fn managing(tx: &Tx, login: LoginId) -> Result<Vec<Connection>, Error>
     connections::all(tx, scim_connections::Column::Id.in_subquery(ids)).await
 }
 
-/// Adds or replaces a user.
+/// Inserts or replaces a user.
 pub async fn save(tx: &Tx, connection: Uuid, user: &StoredUser) -> Result<(), Error> {
     let Resource { id, attributes, created_at, changed_at } = &user.resource;
     let row = Model {
@@ -118,13 +117,13 @@ pub async fn save(tx: &Tx, connection: Uuid, user: &StoredUser) -> Result<(), Er
     Ok(())
 }
 
-/// Removes a user, also from its groups.
+/// Deletes a user and their group memberships.
 pub async fn delete(tx: &Tx, id: Uuid) -> Result<(), Error> {
     Entity::delete_by_id(id).exec(&**tx).await?;
     Ok(())
 }
 
-/// Removes all that providers sent about a member.
+/// Deletes all SCIM data about a member.
 pub async fn erase(tx: &Tx, member: MemberId) -> Result<(), Error> {
     scim_members::Entity::delete_many().filter(scim_members::Column::MemberId.eq(member.0)).exec(&**tx).await?;
     Entity::delete_many().filter(C::MemberId.eq(member.0)).exec(&**tx).await?;

@@ -1,4 +1,4 @@
-//! Criteria as conditions on a row.
+//! Translates search criteria into SQL conditions.
 
 use super::{Along, Criteria, States};
 use crate::store::cache::open_requests::{Approvable, Delegated, Frozen};
@@ -11,7 +11,7 @@ use sea_orm::{ColumnTrait, Condition};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
-/// What criteria ask of a request that is walked over.
+/// Builds the conditions for a scanned request. Leaves out the filter that the scan's `source` already applies.
 pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, along: Along, now: Timestamp) -> Condition {
     let mut all = Condition::all().add(requests::Column::OrganizationId.eq(organization.0));
     match &criteria.states {
@@ -25,7 +25,7 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
         all = all.add(requests::Column::Kind.eq(kind.word()));
     }
     if let Some(number) = criteria.number {
-        // No request bears a number that the database cannot hold.
+        // A number that is too large for the database matches no request.
         all = all.add(requests::Column::Number.eq(i64::try_from(number).unwrap_or(-1)));
     }
     if let Some(id) = criteria.requester {
@@ -39,7 +39,7 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
         all = all.add(probe(matched_by(id)));
     }
     if let Some(before) = criteria.stale_before {
-        // Few are pending, and nearly all of what there ever was is old.
+        // Steer the planner to the index on states: few requests are pending, but nearly all are old.
         all = all.add(in_state(StateName::Pending, now)).add(common(requests::Column::OpenedAt.lt(before)));
     }
     if let Some(after) = criteria.opened.after {
@@ -58,7 +58,7 @@ pub(super) fn conditions(organization: OrganizationId, criteria: &Criteria, alon
     }
 }
 
-/// Whether a request is in a state at an instant: a deadline that has come counts, recorded or not.
+/// Matches requests that are in `state` at `now`. A passed deadline counts as expired, even if that isn't recorded yet.
 fn in_state(state: StateName, now: Timestamp) -> Condition {
     let stored = Condition::all().add(requests::Column::State.eq(state.word()));
     match state {
@@ -73,20 +73,20 @@ fn in_state(state: StateName, now: Timestamp) -> Condition {
     }
 }
 
-/// Whether the deadline has not come yet. Nearly always so.
+/// Matches requests whose deadline hasn't passed, which is nearly always true.
 fn ahead(now: Timestamp) -> Expr {
     common(requests::Column::Deadline.gt(now))
 }
 
-/// A condition that PostgreSQL is to take for one that nearly every request meets, so that it goes along the
-/// order that is asked for and stops when a page is full. As a plain comparison it would guess that few do, and
-/// rather find and sort all of those. What differs from a value is nearly all to it: hence the negation.
+/// Wraps a condition so that PostgreSQL estimates that nearly all rows match. It then scans in the requested order and
+/// stops when the page is full, instead of finding and sorting all matches. The wrapper ends in `<> 0`, because
+/// PostgreSQL assumes that an inequality nearly always holds.
 pub fn common(condition: impl IntoCondition) -> Expr {
     Expr::expr(Expr::case(condition, Expr::value(1)).finally(Expr::value(0))).ne(0)
 }
 
-/// Whether a member can approve a request: it is pending, one of its enforced policies is within the
-/// member's reach, and the member has not reviewed it. As a delegate, neither has anybody in the other's name.
+/// Matches pending requests that the member hasn't reviewed, and can approve under one of their enforced policies. To
+/// approve as a delegate, no one must have reviewed in the delegator's name either.
 fn can_approve(approvable: &Approvable, now: Timestamp) -> Condition {
     let member = approvable.member.0;
     let with_duplicates = |people: &[Uuid]| -> Vec<Uuid> {
@@ -101,8 +101,8 @@ fn can_approve(approvable: &Approvable, now: Timestamp) -> Condition {
     in_state(StateName::Pending, now).add(reached).add(probe(reviewed_by(member)).not())
 }
 
-/// Whether a pending request waits for one of the `own` policies where one of these people is a requester or the owner of the
-/// API token, and for one of the `others` elsewhere.
+/// Matches pending requests that wait for an approvable policy. The `own` policies apply if one of `people` is the
+/// requester or owns the API token that opened the request. Otherwise, the `others` policies apply.
 fn within_reach(people: &[Uuid], others: &BTreeSet<Frozen>, own: &BTreeSet<Frozen>) -> Condition {
     use requests::Column as C;
     let people = || people.iter().copied();
@@ -114,10 +114,10 @@ fn within_reach(people: &[Uuid], others: &BTreeSet<Frozen>, own: &BTreeSet<Froze
         .add(Condition::all().add(is_own).add(waits_for(own)))
 }
 
-/// Whether a pending request waits for one of these policies.
+/// Matches pending requests that wait for one of these policy versions.
 fn waits_for(frozen: &BTreeSet<Frozen>) -> Condition {
     use pending_policies::{Column, Entity};
-    // By version, since there are fewer of those than of policies, and SQLite takes no pairs in a list.
+    // Group by version, because there are fewer versions than policies, and SQLite doesn't accept a list of pairs.
     let mut versions: BTreeMap<i32, Vec<Uuid>> = BTreeMap::new();
     for (policy, version) in frozen {
         versions.entry(*version).or_default().push(policy.0);
@@ -137,14 +137,14 @@ fn reviewed_by(member: Uuid) -> SelectStatement {
     reviewed().and_where(reviews::Column::MemberId.eq(member)).to_owned()
 }
 
-/// Those in a member's name: their own, and by a delegate.
+/// Selects the reviews in a member's name: their own, and those by their delegates.
 fn reviewed_for(member: Uuid) -> SelectStatement {
     use reviews::Column;
     let own = Condition::all().add(Column::MemberId.eq(member)).add(Column::OnBehalfOf.is_null());
     reviewed().cond_where(Condition::any().add(own).add(Column::OnBehalfOf.eq(member))).to_owned()
 }
 
-/// The reviews of a request.
+/// Selects the reviews of the outer query's request.
 pub fn reviewed() -> SelectStatement {
     use reviews::{Column, Entity};
     Query::select().from(Entity).and_where(of_request((Entity, Column::RequestId))).to_owned()
@@ -169,16 +169,15 @@ fn of_request(column: impl sea_orm::sea_query::IntoColumnRef) -> Expr {
     Expr::col(column).equals((requests::Entity, requests::Column::Id))
 }
 
-/// Whether a query that names the request finds a row. As a value rather than as `EXISTS`, which
-/// PostgreSQL may turn into a join that reads a whole table: so it is looked up for each request that is
-/// walked over, and for no other.
+/// Matches if a correlated subquery finds a row. Uses a scalar subquery, because PostgreSQL can turn `EXISTS` into a
+/// join that reads a whole table. This way, the lookup runs only for the scanned rows.
 pub fn probe(mut query: SelectStatement) -> Expr {
     query.expr(Expr::value(1)).limit(1);
     Expr::from(SubQueryStatement::from(query)).is_not_null()
 }
 
-/// The patterns that find a text however it is spelled, each with whether the column is lowered first. SQLite lowers
-/// ASCII letters alone, and no database takes composed and decomposed letters for the same.
+/// Returns `LIKE` patterns for all spellings of a text, each with a flag that says whether to lowercase the column
+/// first. SQLite lowercases only ASCII letters, and neither database treats composed and decomposed letters as equal.
 pub fn patterns(text: &str) -> Vec<(String, bool)> {
     let spellings = names::spellings(text);
     let lowered: BTreeSet<String> = spellings.iter().map(|text| text.to_lowercase()).collect();
@@ -186,12 +185,12 @@ pub fn patterns(text: &str) -> Vec<(String, bool)> {
     lowered.chain(spellings.iter().map(|text| (pattern(text), false))).collect()
 }
 
-/// Whether a column contains a text, in just this spelling.
+/// Matches if the column contains `text` in exactly this spelling.
 pub fn containing(column: Expr, text: &str) -> Expr {
     column.like(LikeExpr::new(pattern(text)).escape('\\'))
 }
 
-/// A pattern that a text matches in which this one stands anywhere.
+/// Builds an escaped `LIKE` pattern that matches `text` anywhere in a value.
 fn pattern(text: &str) -> String {
     format!("%{}%", text.replace('\\', "\\\\").replace('%', "\\%").replace('_', "\\_"))
 }

@@ -1,5 +1,5 @@
-//! What a request is found by beside its own columns: where it stands, the policies that matched it,
-//! and while it is recorded as pending the enforced ones that it waits for. Written with the request.
+//! Maintains the lookup tables for request searches: a request's resources, the policies that matched it and, while
+//! it's stored as pending, its enforced policies. They are written in the request's transaction.
 
 use crate::store::Tx;
 use crate::store::entities::{pending_policies, request_places, request_policies};
@@ -12,7 +12,7 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, Set};
 use std::collections::BTreeSet;
 use uuid::Uuid;
 
-/// Writes it for a new request.
+/// Inserts the lookup rows of a new request.
 pub async fn insert(
     tx: &Tx,
     organization: OrganizationId,
@@ -33,7 +33,7 @@ pub async fn insert(
     insert_pending(tx, organization, request).await
 }
 
-/// Keeps it true of a request that changed.
+/// Updates the lookup rows of a changed request.
 pub async fn record(tx: &Tx, organization: OrganizationId, before: &Request, after: &Request) -> Result<(), Error> {
     if matched(before) != matched(after) {
         let old = request_policies::Entity::delete_many();

@@ -1,11 +1,14 @@
-//! Finding requests for lists.
+//! Searches requests for list pages.
 //!
-//! Every list is read along an index that stands in its order, from where the last page ended, until
-//! the page is full. What is pending is read along the pending ones, which are few however long the
-//! history; what was decided along all, which mostly were; what belongs to one requester, type, place
-//! or policy along its own. Everything else that a list asks of a request is one probe of an index for
-//! each request that is walked over. What waits for one member is named by memory instead, where that
-//! knows all that is asked ([`super::unfinished`]). So are the few requests that have a rare text ([`super::texts`]).
+//! Each list scans an index in the list's order, from the cursor until the page is full:
+//!
+//! - Pending requests have their own index, which stays small however long the history is.
+//! - Decided requests use the index of all requests, because most are decided.
+//! - Filters by requester, action type, resource or policy each have their own index.
+//!
+//! Every other filter costs one index lookup per scanned request. Two caches can replace the scan.
+//! [`super::cache::open_requests`] finds the requests that wait for one member, if it can evaluate all filters.
+//! [`super::cache::search_index`] finds the few requests that contain a rare text.
 
 mod conditions;
 pub mod found_by;
@@ -33,63 +36,61 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// What to look for; absent parts do not restrict.
+/// The filters of a request search. Unset fields match all requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Criteria {
     pub states: States,
     pub kind: Option<ActionType>,
     pub requester: Option<MemberId>,
-    /// The one with this number.
     pub number: Option<u64>,
-    /// The highest number to include. [`select_few`] ignores it.
+    /// The highest request number to include. [`select_by_ids`] ignores it.
     pub through: Option<i64>,
-    /// At each of these places: at any of the resources that stand for it. A place without resources
-    /// finds nothing.
+    /// Groups of resource ids. A request must involve at least one resource of each group, so an empty group matches
+    /// nothing.
     pub places: Vec<Vec<Uuid>>,
     pub policy: Option<TemplateId>,
-    /// Pending, and opened before this.
+    /// Matches pending requests that were opened before this time.
     pub stale_before: Option<Timestamp>,
-    /// Only for pending requests, which are few.
+    /// A range of opening times. Use it only for pending requests, which are few.
     pub opened: OpenedBetween,
     pub text: Option<Text>,
-    /// Only what one member can approve, or only what that member cannot.
+    /// Matches the requests that one member can approve (`true`) or can't approve (`false`).
     pub can_approve: Option<(bool, Approvable)>,
-    /// Only these, or only others: the ids of the requests that need one member's approval, in order. Memory knows them, so
-    /// no statement asks for it.
+    /// Matches only (`true`) or excludes (`false`) the requests that need one member's approval. The sorted ids come
+    /// from the cache, and are checked in memory instead of in SQL.
     pub needs: Option<(bool, Vec<Uuid>)>,
-    /// None of these few, for which no statement asks either.
+    /// A few request ids to exclude. They are also checked in memory.
     pub except: Vec<Uuid>,
 }
 
 impl Criteria {
-    /// Whether a request fits as far as no statement asks for it.
+    /// Checks the filters that SQL doesn't fully evaluate.
     fn fits(&self, row: &requests::Model) -> bool {
         self.has(row.id) && self.text.as_ref().is_none_or(|text| text.finds(row))
     }
 
-    /// The part of [`Self::fits`] that needs only the request's id.
+    /// Checks the in-memory filters that need only the request's id.
     fn has(&self, id: Uuid) -> bool {
         let needs = |(wanted, needing): &(bool, Vec<Uuid>)| needing.binary_search(&id).is_ok() == *wanted;
         self.needs.as_ref().is_none_or(needs) && !self.except.contains(&id)
     }
 }
 
-/// The states to look for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum States {
     #[default]
     All,
-    /// Not decided yet.
     Pending,
-    /// Everything else.
+    /// Any state except pending.
     Decided,
-    /// This one.
+    /// Exactly this state.
     Only(StateName),
-    /// Stored as expired. Leaves out requests whose deadline has come, until a worker records that.
+    /// Requests that are stored as expired. Excludes those whose deadline has passed, until a worker records their
+    /// expiry.
     RecordedExpired,
 }
 
-/// Requests in an order, from behind a place in it.
+/// Returns one page of matching requests.
 pub async fn find(
     tx: &Tx,
     organization: OrganizationId,
@@ -107,7 +108,7 @@ pub async fn find(
     of_rows(tx, rows, now).await
 }
 
-/// Those of a few requests that fit, in an order.
+/// Returns the matching requests among a short list of `ids`, sorted by `order`.
 pub async fn find_few(
     tx: &Tx,
     organization: OrganizationId,
@@ -122,8 +123,8 @@ pub async fn find_few(
     of_rows(tx, rows, now).await
 }
 
-/// The statement of [`find_few`]. It looks them up by their ids: everything else is written so that no database goes through
-/// all that is pending for it.
+/// Builds the query for [`find_by_ids`]. All conditions except the ids are hidden from the planner, so that it doesn't
+/// scan all pending requests.
 pub fn select_few(
     organization: OrganizationId,
     criteria: &Criteria,
@@ -134,7 +135,6 @@ pub fn select_few(
     requests::Entity::find().filter(requests::Column::Id.is_in(ids.iter().copied())).filter(common(fits))
 }
 
-/// Where a request stands in an order.
 fn place(row: &requests::Model, order: Order) -> Cursor {
     match order {
         Order::Newest => Cursor::Newest(row.number),
@@ -143,11 +143,11 @@ fn place(row: &requests::Model, order: Order) -> Cursor {
     }
 }
 
-/// How many rows one statement reads at most where many fall away.
+/// The maximum number of rows that one statement reads when in-memory filters discard many.
 const ROWS_MOST: u64 = 1_000;
 
-/// Reads on until the page is full: what the database doesn't know can take rows away. Each statement reads twice as many as
-/// the one before, so thousands that fall away in a row take few of them.
+/// Queries until the page is full, because in-memory filters can discard rows. Each query doubles the limit, so
+/// skipping thousands of consecutive rows takes few queries.
 async fn of_database(
     tx: &Tx,
     organization: OrganizationId,
@@ -172,8 +172,8 @@ async fn of_database(
     }
 }
 
-/// No index has both the requests that are recorded as expired and those that are due, so a database walks the whole history for
-/// them. But nearly always none is due.
+/// Narrows a search for expired requests to those stored as expired, if none is past its deadline, as is nearly always
+/// the case. No index covers both groups, so the database would otherwise scan the whole history.
 pub async fn narrowed<'a>(tx: &Tx, criteria: &'a Criteria, now: Timestamp) -> Result<Cow<'a, Criteria>, Error> {
     if criteria.states == States::Only(StateName::Expired) && due(tx, now, 1).await?.is_empty() {
         return Ok(Cow::Owned(Criteria { states: States::RecordedExpired, ..criteria.clone() }));
@@ -181,8 +181,8 @@ pub async fn narrowed<'a>(tx: &Tx, criteria: &'a Criteria, now: Timestamp) -> Re
     Ok(Cow::Borrowed(criteria))
 }
 
-/// What waits for a member, where nothing is asked of it that memory does not know: the database would walk over all
-/// that waits for others.
+/// Finds the requests that wait for a member in the cache, which saves scanning those that wait for others. Returns
+/// `None` if the cache can't answer the search.
 async fn of_memory(
     tx: &Tx,
     organization: OrganizationId,
@@ -228,14 +228,16 @@ async fn of_memory(
     let ids = look(tx, organization, |all| all.part(page, fits)).await?;
     let query = requests::Entity::find().filter(requests::Column::Id.is_in(ids.iter().copied()));
     let mut rows: BTreeMap<Uuid, _> = query.all(&**tx).await?.into_iter().map(|row| (row.id, row)).collect();
-    // Memory can know of requests that the transaction does not see yet. Without them the page would seem to be the last.
+    // The cache can hold requests that this transaction doesn't see yet. Fall back to the database then, because a
+    // short page would look like the last one.
     Ok(ids.iter().map(|id| rows.remove(id)).collect())
 }
 
-/// A text is rare if at most so many requests can have it.
+/// A text counts as rare if at most this many requests can contain it.
 const RARE: usize = 200;
 
-/// What a rare text finds. The database would read every request, because the page never gets full.
+/// Finds a rare text through the search index. The database would scan every request, because the page never fills up.
+/// Returns `None` if the index doesn't help.
 async fn of_rare_text(
     tx: &Tx,
     organization: OrganizationId,
@@ -248,7 +250,7 @@ async fn of_rare_text(
     if words.is_empty() {
         return Ok(None);
     }
-    // The database is quick where it has only a few requests to look through.
+    // The database is fast enough if it has only a few requests to scan.
     if criteria.requester.is_some()
         || criteria.number.is_some()
         || (criteria.states == States::Pending && look(tx, organization, |all| all.iter().nth(RARE).is_none()).await?)
@@ -278,16 +280,16 @@ async fn of_rare_text(
     Ok(Some(rows))
 }
 
-/// Which part of a list is wanted.
+/// Selects one page of a request list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Part {
     pub order: Order,
-    /// Of this order.
+    /// The cursor to continue after. It must belong to `order`.
     pub after: Option<Cursor>,
     pub limit: u64,
 }
 
-/// The statement of [`find`].
+/// Builds the database query for [`find`].
 pub fn select(organization: OrganizationId, criteria: &Criteria, page: &Part, now: Timestamp) -> SelectStatement {
     let mut query = Query::select();
     query.columns(requests::Column::iter().map(|column| (requests::Entity, column)));
@@ -314,14 +316,14 @@ pub fn select(organization: OrganizationId, criteria: &Criteria, page: &Part, no
     query
 }
 
-/// What is walked along in the order of numbers.
+/// The table whose index a search scans, in the order of request numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Along {
-    /// The requests themselves, by what of them the planner finds best.
+    /// The requests table, with the index that the planner picks.
     Requests,
-    /// Those at one place, the first of the criteria.
+    /// The requests of one resource, which is the first resource filter.
     Place(Uuid),
-    /// Those that a policy matched.
+    /// The requests that one policy matched.
     Policy(TemplateId),
 }
 
@@ -336,8 +338,8 @@ impl Along {
         }
     }
 
-    /// Sets what is read, and gives the column of the number. The cross join makes SQLite keep to the
-    /// order in which the tables are named.
+    /// Adds the `FROM` clause, and returns the column with the request number. The cross join makes SQLite keep the
+    /// written order of the tables.
     fn from(self, query: &mut SelectStatement) -> sea_orm::sea_query::ColumnRef {
         let id = || Expr::col((requests::Entity, requests::Column::Id));
         match self {

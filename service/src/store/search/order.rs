@@ -1,27 +1,24 @@
-//! In which order requests are listed, and where a page of them ended.
+//! The sort orders and pagination cursors of request lists.
 
 use governance::action::Risk;
 use std::fmt;
 use std::str::FromStr;
 
-/// An order of requests. What it goes by never changes in a request, so a page that goes on where the
-/// last one ended neither skips nor repeats a request, whatever came or went meanwhile.
+/// The sort order of a request list. The sort keys of a request never change, so paging never skips or repeats a
+/// request, even if the list changes meanwhile.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Order {
-    /// The newest first.
     #[default]
     Newest,
-    /// The oldest first.
     Oldest,
-    /// The riskiest first, and within one risk the oldest.
+    /// The highest risk first, then the oldest first.
     Risk,
 }
 
 impl Order {
-    /// All of them.
     pub const ALL: [Self; 3] = [Self::Newest, Self::Oldest, Self::Risk];
 
-    /// The word for it, as it stands in an address.
+    /// Returns the order's name in URLs.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Newest => "newest",
@@ -30,7 +27,7 @@ impl Order {
         }
     }
 
-    /// The place of a request in it.
+    /// Returns the position of a request in this order.
     pub fn cursor(self, number: u64, risk: Risk) -> Cursor {
         let number = i64::try_from(number).unwrap_or(i64::MAX);
         match self {
@@ -48,7 +45,7 @@ impl FromStr for Order {
     }
 }
 
-/// The place of a risk in the order by risk, 1 for the riskiest.
+/// Returns a risk's sort rank, which is 1 for the highest risk.
 pub fn risk_rank(risk: Risk) -> i32 {
     match risk {
         Risk::Critical => 1,
@@ -57,7 +54,7 @@ pub fn risk_rank(risk: Risk) -> i32 {
     }
 }
 
-/// The place of a request in one order: by number, and for risk by its rank before that.
+/// A request's position in a sort order: its number, preceded by its risk rank when sorting by risk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cursor {
     Newest(i64),
@@ -66,7 +63,7 @@ pub enum Cursor {
 }
 
 impl Cursor {
-    /// The smaller, the earlier in its order.
+    /// Returns a key that is smaller for requests that come earlier in the order.
     pub(in crate::store) const fn rank(self) -> (i64, i64) {
         match self {
             Self::Newest(number) => (-number, 0),
@@ -75,7 +72,6 @@ impl Cursor {
         }
     }
 
-    /// The order that it belongs to.
     pub const fn order(self) -> Order {
         match self {
             Self::Newest(_) => Order::Newest,

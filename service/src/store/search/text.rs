@@ -1,7 +1,8 @@
-//! Finding requests by a text. Lists and the search of all pages use the same rule: each word is part of the reason, the target,
-//! the action or the requester's name, in any order and spelling.
+//! Finds requests by text. Lists and the global search use the same rule: each word must occur in the reason, the
+//! target, the action or the requester's name, in any order and spelling.
 //!
-//! Databases compare letters differently, so their condition only narrows the rows down, and [`Text::finds`] decides.
+//! Databases compare letters differently, so the SQL condition only narrows down the rows, and [`TextQuery::matches`]
+//! decides.
 
 use super::conditions::containing;
 use crate::store::entities::requests::{self, Column as C};
@@ -10,21 +11,22 @@ use governance::{Action, names};
 use sea_orm::sea_query::{Expr, ExprTrait, Func};
 use sea_orm::{ColumnTrait, Condition};
 
-/// The database is asked about this many words, the longest ones.
+/// The number of words that the SQL condition checks. It uses the longest ones.
 const MAX_WORDS_IN_SQL: usize = 4;
 
-/// A word in more names than this hardly narrows anything down.
+/// A word that occurs in more members' names than this is left out of the SQL, because it hardly narrows the search.
 const MAX_REQUESTERS_IN_SQL: usize = 500;
 
-/// A text to search for.
+/// A search text, with the actions and requesters that it could refer to.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Text {
     pub part: String,
     /// The request number that the whole text stands for, if any.
     pub number: Option<i64>,
-    /// The actions that have any of the words, each with the [search key](names::search_key) of its key, name and verb.
+    /// The actions that contain any of the words, each with the [search key](names::search_key) of its key, name and
+    /// verb.
     pub actions: Vec<(Action, String)>,
-    /// The members whose names have any of the words, each with the search key of the name.
+    /// The members whose names contain any of the words, each with the search key of the name.
     pub requesters: Vec<(MemberId, String)>,
 }
 
@@ -37,7 +39,7 @@ impl Text {
         if words.is_empty() { vec![key] } else { words }
     }
 
-    /// The words that only a reason or a target can have.
+    /// Returns the words that match no action or requester, and so must occur in the reason or the target.
     pub(super) fn words_in_texts(&self) -> Vec<String> {
         let mut words = self.words();
         words.retain(|word| self.actions_with(word).next().is_none() && self.requesters_with(word).next().is_none());
@@ -54,7 +56,7 @@ impl Text {
         self.number == Some(row.number) || self.words().iter().all(has)
     }
 
-    /// Holds for every row that [`Self::finds`], and for few others.
+    /// Builds a condition that holds for every row that [`Self::matches`] accepts, and for few others.
     pub(super) fn condition(&self) -> Condition {
         let words = self.words();
         let all = words.iter().take(MAX_WORDS_IN_SQL).filter_map(|word| self.condition_for(word));
@@ -73,7 +75,8 @@ impl Text {
             .add_option((!requesters.is_empty()).then(|| C::RequesterId.is_in(requesters)));
         for column in [C::Reason, C::TargetName] {
             let column = || Expr::col((requests::Entity, column));
-            // Beyond ASCII, only the search key can tell: `İstanbul` has `istanbul`, and `Maß` has `mass`.
+            // Let all non-ASCII values through, because only the search key can tell that `İstanbul` contains
+            // `istanbul`, and `Maß` contains `mass`.
             let is_beyond_ascii = Expr::expr(Func::cust("octet_length").arg(column())).ne(Func::char_length(column()));
             any = any
                 .add(is_beyond_ascii)

@@ -13,4 +13,4 @@ test:
     - apt-get update
     - apt-get install -y --no-install-recommends nodejs npm
   script:
-    - script/test
+    - .ci/run

@@ -21,8 +21,8 @@ jobs:
         with:
           path: ~/.cache/countersign/tools
           key: tools-${{ runner.os }}-${{ hashFiles('script/lib/tools.sh') }}
-      # script/test installs everything else, and skips these two where they are missing.
+      # Faster than letting script/test install them.
       - uses: taiki-e/install-action@v2
         with:
           tool: cargo-deny,typos
-      - run: script/test
+      - run: .ci/run

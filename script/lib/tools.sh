@@ -4,7 +4,11 @@
 CARGO_LEPTOS_VERSION=0.3.10
 WASM_BINDGEN_VERSION=0.2.130
 TOOLS="$CACHE/tools/cargo-leptos-$CARGO_LEPTOS_VERSION-wasm-bindgen-$WASM_BINDGEN_VERSION"
-export PATH="$TOOLS/bin:$PATH"
+TYPOS_VERSION=1.53.0
+CARGO_DENY_VERSION=0.19.0
+TYPOS="$CACHE/tools/typos-$TYPOS_VERSION"
+CARGO_DENY="$CACHE/tools/cargo-deny-$CARGO_DENY_VERSION"
+export PATH="$TOOLS/bin:$PATH:$TYPOS/bin:$CARGO_DENY/bin"
 
 # cargo_install OPTIMIZATION ARGUMENT…: into $TOOLS, sharing nothing with the project's target. What isn't optimized compiles in half
 # the time, and compressing is all that is slow without.
@@ -54,6 +58,21 @@ python_tool() {
   python3 -m venv --clear "$2"
   step "Installing $1" "$2/bin/pip" install --quiet "${@:3}"
   touch "$2/installed"
+}
+
+# The linters come as binaries if possible, because each takes minutes to compile.
+install_typos() {
+  (python_tool typos "$TYPOS" "typos==$TYPOS_VERSION") && return
+  TOOLS="$TYPOS" step "Compiling typos" cargo_install 1 typos-cli --locked --version "=$TYPOS_VERSION"
+}
+
+install_cargo_deny() {
+  local conda
+  if conda="$(command -v micromamba || command -v mamba || command -v conda)"; then
+    (step "Installing cargo-deny" "$conda" create --yes --prefix "$CARGO_DENY" --override-channels --channel conda-forge \
+      "cargo-deny=$CARGO_DENY_VERSION") && return
+  fi
+  TOOLS="$CARGO_DENY" step "Compiling cargo-deny" cargo_install 0 cargo-deny --locked --version "=$CARGO_DENY_VERSION"
 }
 
 # debug_server: builds a server, unless $COUNTERSIGN_SERVER names one, and leaves its path there.

@@ -1,4 +1,4 @@
-// `script/bench reacting`: measures time to interactive on a slow connection and CPU. See docs/performance.md.
+// `script/bench reacting`: measures time to interactive on a slow connection and CPU. See script/benchmarks/README.md.
 import { chromium, type Browser, type Page } from "@playwright/test";
 import { DEMO, startServer } from "./support/server";
 

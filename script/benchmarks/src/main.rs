@@ -1,4 +1,4 @@
-//! The benchmark runner, which `script/bench` builds and starts. docs/performance.md explains the results. Everything
+//! The benchmark runner, which `script/bench` builds and starts. README.md has the method. Everything
 //! runs locally, and each result is compared with a baseline from the same run.
 
 mod client;

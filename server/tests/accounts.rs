@@ -1,4 +1,4 @@
-//! Getting in, as a browser without script does it: set-up, logging in, joining.
+//! Setup, login, invitations and account settings, in a browser without JavaScript.
 
 use crate::site::codes::code;
 use crate::site::{PASSWORD, Site, organization, secret, session_cookie, sign_in, site_with, value};
@@ -10,7 +10,7 @@ use service::Caller;
 use service::accounts::{invitations, setup};
 use service::outbox::{AccountMails, Outbox, OutgoingMail};
 
-/// Posts a form of the page at `page`, which then comes back or leads on.
+/// Submits a form from `page` and asserts that the response is a redirect.
 async fn submit(browser: &TestServer, page: &str, form: &str, fields: &[(&str, &str)]) -> TestResponse {
     let answer = browser
         .post(&format!("/forms/{form}"))
@@ -24,7 +24,7 @@ async fn submit(browser: &TestServer, page: &str, form: &str, fields: &[(&str, &
     answer
 }
 
-/// The address of a page for setting up, with its secret.
+/// Returns the path of a new setup page, and its secret.
 async fn setup_page(site: &Site) -> (String, String) {
     let url = setup::link(&site.system).await.unwrap();
     let secret = secret(&url).to_owned();
@@ -147,14 +147,14 @@ async fn other_sessions_are_ended_one_by_one_or_all_at_once_and_this_one_stays()
     assert_eq!(organization(&desk).await.as_deref(), Some("Acme"));
 }
 
-/// An installation that sends mail, and its owner.
+/// Returns a site with email configured, and its owner.
 async fn mailing() -> (Site, Caller) {
     let site = site_with(&["--smtp-url", "file:///nowhere", "--mail-from", "countersign@example.com"]).await;
     let owner = site.owner().await;
     (site, owner)
 }
 
-/// The letters that are due, each with its first link.
+/// Leases the due account emails. Returns the subject and first link of each.
 async fn letters(site: &Site) -> Vec<(String, String)> {
     let parcels = AccountMails.lease_due(&site.system, &[]).await.unwrap();
     let letter = |parcel: &OutgoingMail| {
@@ -275,7 +275,7 @@ async fn the_demos_login_page_offers_its_logins_and_no_other_one_does() {
     }
 }
 
-/// What stands in the first element that opens so.
+/// Returns the text between the first `opening_tag` and the next closing tag.
 fn within<'a>(page: &'a str, opens: &str) -> &'a str {
     let rest = page.split_once(opens).unwrap_or_else(|| panic!("no {opens} in {page}")).1;
     rest.split_once("</").unwrap().0.trim_end_matches("<!>")

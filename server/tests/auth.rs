@@ -1,4 +1,4 @@
-//! Who may send what: forged requests, guessed passwords, tokens, and the headers that protect pages.
+//! Authentication and browser security: CSRF protection, login rate limits, API tokens and security headers.
 
 use crate::site::{PASSWORD, organization, sign_in, site_with, value};
 use axum::http::StatusCode;
@@ -10,7 +10,8 @@ use governance::wire::directory::TokenBody;
 use serde_json::json;
 use service::tokens;
 
-/// What another site could make a browser send: a plain form, a server function, REST with the cookie.
+/// Returns requests that another site could make a browser send: plain forms, a server function, and REST calls with
+/// the session cookie.
 fn forgeable(browser: &TestServer) -> Vec<TestRequest> {
     let host = |request: TestRequest| request.add_header("host", value("countersign.test"));
     vec![
@@ -34,7 +35,7 @@ async fn what_another_site_sends_is_refused_wherever_a_cookie_counts() {
             request.add_header("sec-fetch-site", value(foreign)).await.assert_status_forbidden();
         }
     }
-    // A browser that does not tell where from, still tells the origin.
+    // Browsers that don't send `Sec-Fetch-Site` still send `Origin`.
     for foreign in ["https://evil.example", "http://countersign.test:8080", "null"] {
         for request in forgeable(&browser) {
             request.add_header("origin", value(foreign)).await.assert_status_forbidden();
@@ -50,7 +51,7 @@ async fn what_the_site_itself_sends_passes() {
     let theme = || browser.post("/theme").add_header("host", value("proxied.internal")).form(&[("theme", "dark")]);
     theme().add_header("sec-fetch-site", value("same-origin")).await.assert_status(StatusCode::SEE_OTHER);
     theme().add_header("origin", value("http://proxied.internal")).await.assert_status(StatusCode::SEE_OTHER);
-    // The proxy in front may change the host, so the public address counts as well.
+    // A reverse proxy can rewrite the host, so the public URL is accepted too.
     theme().add_header("origin", value("https://countersign.example")).await.assert_status(StatusCode::SEE_OTHER);
     theme().add_header("origin", value("https://countersign.example.evil")).await.assert_status_forbidden();
 }

@@ -1,4 +1,4 @@
-//! A public address with a path, such as `https://tools.example.com/sign`.
+//! Serving under a base path, such as `https://tools.example.com/sign`.
 
 use std::collections::BTreeSet;
 
@@ -10,14 +10,15 @@ use server::public_url::OWN;
 
 const PUBLIC_URL: [&str; 2] = ["--public-url", "https://tools.example.com/sign/"];
 
-/// The attributes of a page whose value begins with a slash. What fields hold is no address for the browser.
+/// Returns the name and value of each attribute whose value starts with a slash. Skips `value` attributes, which aren't
+/// links.
 fn addresses(html: &str) -> Vec<(&str, &str)> {
     let ends = html.match_indices("=\"/").map(|(at, _)| (&html[..at], &html[at + 2..]));
     let found = ends.map(|(before, value)| (before.rsplit(' ').next().unwrap(), value.split('"').next().unwrap()));
     found.filter(|(name, _)| *name != "value").collect()
 }
 
-/// What is at an address, or where it leads.
+/// Returns the page's HTML or, for a redirect, a link to its location.
 async fn page(browser: &TestServer, address: &str) -> String {
     let answer = browser.get(address).await;
     match answer.headers().get(header::LOCATION) {

@@ -1,4 +1,4 @@
-//! The pages of break-glass, as a browser gets them.
+//! The break-glass pages, as served to a browser.
 
 use crate::site::site;
 use axum::http::StatusCode;
@@ -7,7 +7,6 @@ use governance::wire::directory::{MemberBody, OrgRoleBody};
 use service::{Caller, System, break_glass, directory};
 use std::collections::BTreeSet;
 
-/// Starts a session and ends it at once.
 async fn ended(system: &System, holder: &Caller) {
     let body = StartBody {
         reason: "The disk is full".into(),
@@ -21,12 +20,11 @@ async fn ended(system: &System, holder: &Caller) {
     break_glass::revoke(system, holder, session.id, &RevokeBody::default()).await.unwrap();
 }
 
-/// The sessions that a page lists.
 fn listed(html: &str) -> BTreeSet<String> {
     html.split(r#"id="session-"#).skip(1).filter_map(|rest| rest.get(..36)).map(str::to_owned).collect()
 }
 
-/// The address of a link that begins like this.
+/// Returns the URL of the first link that starts with `prefix`.
 fn link(html: &str, start: &str) -> Option<String> {
     let rest = html.split(&format!(r#"href="{start}"#)).nth(1)?;
     Some(format!("{start}{}", rest.split('"').next()?).replace("&amp;", "&"))
@@ -42,7 +40,7 @@ async fn every_session_that_owes_a_review_is_found_page_by_page() {
     let browser = site.signed_in("di@example.com").await;
     let first = browser.get("/break-glass?status=owing").await.text();
     assert_eq!(listed(&first).len(), 50);
-    let next = link(&first, "/break-glass?status=owing&amp;after=").expect("the list goes on");
+    let next = link(&first, "/break-glass?status=owing&amp;after=").expect("the list has no link to the next page");
     let second = browser.get(&next).await.text();
     assert_eq!(listed(&second).len(), 2);
     assert!(listed(&first).is_disjoint(&listed(&second)));
@@ -66,7 +64,7 @@ async fn last_months_sessions_are_one_click_away_and_a_table_has_the_same() {
     assert_eq!(listed(&page).len(), 1);
     let table = link(&page, "/api/v1/break-glass-sessions/export?").expect("a link to the table");
     assert_eq!(browser.get(&table).await.text().lines().count(), 2, "{table}");
-    // Addresses of an earlier release lead to the list, too.
+    // URLs from an earlier release still open the list.
     browser.get("/break-glass?owing=1767787200000000_0193a5f0-0000-7000-8000-000000000000").await.assert_status_ok();
     assert!(browser.get("/break-glass?status=late").await.text().contains("“late” is not a state of a session"));
     let reversed = browser.get("/break-glass?from=2020-01-02&until=2020-01-01").await.text();

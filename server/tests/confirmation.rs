@@ -1,5 +1,5 @@
-//! Changes that make policies impossible, by plain forms: they come back, say why, and go on when
-//! confirmed.
+//! Plain forms for changes that make a policy impossible to satisfy. The form shows the impact, and the change needs
+//! confirmation.
 
 use crate::site::{site, value};
 use axum::http::{StatusCode, header};
@@ -70,7 +70,7 @@ async fn a_deactivation_and_an_emptied_team_come_back_until_they_are_confirmed()
     post(&browser, "/forms/members/deactivate", &page, &[("id", id.as_str()), ("confirmed", &seen)]).await;
     assert!(!members::show(&site.system, &owner, bo.member).await.unwrap().active);
 
-    // There is nothing to ask about a deactivated member, or about yourself.
+    // The confirmation page redirects if the member is already deactivated or is the caller.
     browser.get(&page).await.assert_header("location", &member_page);
     let own_page = format!("/settings/members/{}", owner.member);
     browser.get(&format!("{own_page}/deactivate")).await.assert_header("location", &own_page);

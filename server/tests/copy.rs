@@ -1,4 +1,5 @@
-//! Moving to another database: from SQLite to PostgreSQL where `TEST_DATABASE_URL` names one, otherwise to SQLite.
+//! The `copy` command, which moves all data to another database. The target is PostgreSQL if `TEST_DATABASE_URL` points
+//! to one, and SQLite otherwise.
 
 use std::path::Path;
 
@@ -12,7 +13,6 @@ use server::commands::{self, Failure, database};
 use server::config::Cli;
 use service::store::copy::tables;
 
-/// The address of a SQLite database in a folder.
 fn address(folder: &Path, name: &str) -> String {
     format!("sqlite://{}", folder.join(name).display())
 }
@@ -21,7 +21,7 @@ async fn copy(from: &str, to: &str) -> Result<(), Failure> {
     commands::run(Cli::parse_from(["server", "--database-url", from, "copy", "--to", to])).await
 }
 
-/// Adds what the first release didn't have: an own action, and a request for it.
+/// Adds a custom action and a request for it, which the first release didn't support.
 async fn define_action(url: &str) {
     let connection = sea_orm::Database::connect(url).await.unwrap();
     let definition = r#"{"action":"terraform.apply","name":"Terraform Apply","verb":"Apply plan to","description":"",
@@ -49,7 +49,7 @@ async fn everything_comes_back_from_another_database_as_it_was() {
     copy(&there.url, &back).await.unwrap();
 
     let mut options = ConnectOptions::new(&first);
-    // What is attached is attached to one connection.
+    // `ATTACH` applies to a single connection.
     options.max_connections(1);
     let both = sea_orm::Database::connect(options).await.unwrap();
     let attach = format!("ATTACH '{}' AS back", folder.join("back.db").display());

@@ -1,4 +1,4 @@
-//! The demo organization: every page of it has something to show.
+//! The demo organization's seed data, which must give every page something to show.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -100,7 +100,8 @@ async fn no_token_of_the_demo_is_used_later_than_its_last_use() {
 
 #[tokio::test]
 async fn the_demo_can_be_made_at_any_hour_of_the_week() {
-    // Noon of a Wednesday is 15 o'clock in Istanbul: then just after work, just after its start, and a Saturday.
+    // The clock starts on a Wednesday at 15:00 in Istanbul. The offsets reach the end of a workday, the start of the
+    // next one, and a Saturday.
     for minutes in [3 * 60 + 5, 18 * 60 + 5, 3 * 24 * 60] {
         let site = site().await;
         site.clock.advance(chrono::TimeDelta::minutes(minutes));

@@ -1,4 +1,4 @@
-//! Executors against a receiver on this machine: what it is sent, how it answers, and what it reports.
+//! Executors, tested against a local HTTP receiver: deliveries, responses and callbacks.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -26,10 +26,10 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-/// What was received: the headers and the body.
+/// The headers and body of each received HTTP request.
 type Received = Arc<Mutex<Vec<(HeaderMap, Bytes)>>>;
 
-/// A receiver whose paths say how it answers.
+/// A mock executor. The request path selects its response.
 struct Receiver {
     url: String,
     received: Received,
@@ -68,7 +68,7 @@ impl Receiver {
         self.received.lock().unwrap().len()
     }
 
-    /// The path of the callback in what was received last.
+    /// Returns the callback path from the last received request.
     fn callback(&self) -> String {
         let received = self.received.lock().unwrap();
         let body: Value = serde_json::from_slice(&received.last().unwrap().1).unwrap();
@@ -84,7 +84,7 @@ struct Scene {
     executor: ExecutorCreated,
 }
 
-/// A project whose executor answers at this path.
+/// Creates a project whose executor points to `path` on the mock executor.
 async fn scene(path: &str) -> Scene {
     let site = site_with(&["--webhook-networks", "127.0.0.0/8"]).await;
     let owner = site.owner().await;
@@ -111,7 +111,7 @@ async fn scene(path: &str) -> Scene {
 }
 
 impl Scene {
-    /// A request that no policy gates.
+    /// Opens a request that needs no approval.
     async fn open(&self) -> RequestView {
         let body = OpenBody {
             action: "release.deploy".into(),
@@ -124,7 +124,7 @@ impl Scene {
         requests::open(&self.site.system, &self.owner, body, None).await.unwrap().request
     }
 
-    /// One round of the worker.
+    /// Sends all due executions once, as the worker does.
     async fn round(&self) {
         let sender = Sender::new(self.site.system.egress());
         for handout in Executions.lease_due(&self.site.system, &[]).await.unwrap() {
@@ -197,7 +197,7 @@ async fn a_result_with_a_whole_log_is_taken() {
     let scene = scene("/ok").await;
     let request = scene.open().await;
     scene.round().await;
-    // Longer than other bodies may be, and in Latin-1.
+    // The log exceeds the usual body limit, and is Latin-1.
     let log = [b"\xff\\u0000\\ud83d".as_slice(), &b"x".repeat(2_000_000), b"exit 1"].concat();
     let body = [br#"{"status":"failed","detail":""#.as_slice(), &log, br#""}"#].concat();
     let callback = scene.receiver.callback();
@@ -281,10 +281,10 @@ async fn the_worker_sends_what_is_approved_once_however_slow_the_receiver() {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    timeout(Duration::from_secs(20), acknowledged).await.expect("it is acknowledged");
+    timeout(Duration::from_secs(20), acknowledged).await.expect("the execution wasn't acknowledged in time");
     closing.cancel();
     for worker in workers {
-        timeout(Duration::from_secs(20), worker).await.expect("the worker ends").unwrap();
+        timeout(Duration::from_secs(20), worker).await.expect("the worker didn't stop in time").unwrap();
     }
     assert_eq!(scene.receiver.count(), 1);
 }
@@ -324,7 +324,7 @@ async fn a_hanging_executor_delays_no_other() {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    // A call that hangs ends after 15 seconds.
-    timeout(Duration::from_secs(14), acknowledged).await.expect("it's acknowledged while the other hangs");
+    // A hanging call times out after 15 seconds.
+    timeout(Duration::from_secs(14), acknowledged).await.expect("the hanging executor delayed the other one");
     worker.abort();
 }

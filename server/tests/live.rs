@@ -1,4 +1,4 @@
-//! What open pages follow: who may, what they are told, and that nothing is missed.
+//! Live updates for open pages: access control, contents, and resuming without missed events.
 
 use std::time::Duration;
 
@@ -13,13 +13,13 @@ use service::requests;
 use tokio::time::timeout;
 use tower::ServiceExt;
 
-/// The cookie of somebody who is signed in.
+/// Signs in and returns the session cookie.
 async fn cookie(site: &Site, email: &str) -> String {
     let answer = sign_in(&site.browser(), email, crate::site::PASSWORD).await;
     session_cookie(&answer).unwrap().split(';').next().unwrap().to_owned()
 }
 
-/// Follows, as a browser does.
+/// Opens the event stream, as a browser does.
 async fn follow(site: &Site, cookie: &str, address: &str, last: Option<&str>) -> (StatusCode, BodyDataStream) {
     let mut request = Request::get(address).header(header::COOKIE, cookie).header(header::ACCEPT, "text/event-stream");
     if let Some(last) = last {
@@ -29,15 +29,15 @@ async fn follow(site: &Site, cookie: &str, address: &str, last: Option<&str>) ->
     (answer.status(), answer.into_body().into_data_stream())
 }
 
-/// The next news of a stream: its id, and what it tells; `None` where the stream has ended.
+/// Returns the ID and contents of the next update, or `None` if the stream has ended.
 async fn next(stream: &mut BodyDataStream) -> Option<(String, LiveNews)> {
-    let chunk = timeout(Duration::from_secs(10), stream.next()).await.expect("something is told in time")?;
+    let chunk = timeout(Duration::from_secs(10), stream.next()).await.expect("no update arrived in time")?;
     let text = String::from_utf8(chunk.unwrap().to_vec()).unwrap();
     let line = |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).unwrap_or_default().trim();
     Some((line("id:").to_owned(), serde_json::from_str(line("data:")).unwrap()))
 }
 
-/// The owner opens a request that nothing gates.
+/// Creates a project and opens a request for it that needs no approval.
 async fn open(site: &Site, owner: &service::Caller, slug: &str) {
     let body = governance::wire::directory::ProjectBody { slug: slug.into(), name: slug.into(), aliases: None };
     service::directory::projects::create(&site.system, owner, body, None).await.unwrap();
@@ -70,7 +70,7 @@ async fn a_stream_tells_the_numbers_first_and_then_what_happens_and_goes_on_wher
     drop(stream);
 
     open(&site, &owner, "web").await;
-    // What the browser knows counts for more than the address that the page was made with.
+    // `Last-Event-ID` takes precedence over the `since` parameter that the page was rendered with.
     let (_, mut stream) = follow(&site, &cookie, "/live?since=999999", Some(&first)).await;
     let (_, missed) = next(&mut stream).await.unwrap();
     let opened = missed.events.iter().filter(|event| event.says.contains("opened")).count();

@@ -1,4 +1,4 @@
-//! Sending email: into a folder, and to a mail server on this machine.
+//! Sending email to a folder and to a local mock SMTP server.
 
 use std::path::Path;
 use std::sync::{Arc, Mutex};
@@ -36,7 +36,7 @@ async fn run_mail_outboxes(system: System, mailing: Mailing, closing: Cancellati
     );
 }
 
-/// Lets the worker send until this holds.
+/// Runs the mail workers until `done` returns true.
 async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
     let mailing = Mailing::of(&site.state.config).unwrap().unwrap();
     let closing = CancellationToken::new();
@@ -46,9 +46,9 @@ async fn send_until(site: &Site, mut done: impl AsyncFnMut() -> bool) {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    timeout(Duration::from_secs(30), wait).await.expect("it is done");
+    timeout(Duration::from_secs(30), wait).await.expect("the condition wasn't met in time");
     closing.cancel();
-    timeout(Duration::from_secs(30), worker).await.expect("the worker ends").unwrap();
+    timeout(Duration::from_secs(30), worker).await.expect("the worker didn't stop in time").unwrap();
 }
 
 async fn sent(site: &Site, owner: &Caller) -> bool {
@@ -81,10 +81,11 @@ async fn a_folder_gets_one_file_a_mail() {
     assert!(mail.contains("multipart/alternative") && mail.contains("text/plain") && mail.contains("text/html"));
 }
 
-/// What a mail server was told of one mail: its commands, and the mail.
+/// The commands and the message data that the mock server received.
 type Heard = Arc<Mutex<(Vec<String>, String)>>;
 
-/// A mail server that takes mail for everybody but `nobody@`, after it refused this many greetings. It hangs for `stalled@`.
+/// Starts a mock SMTP server that rejects the first `refused_greetings` greetings. It rejects the recipient `nobody@`
+/// and hangs for `stalled@`.
 async fn mail_server(refused: usize) -> (String, Heard) {
     let heard = Heard::default();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -130,7 +131,7 @@ async fn converse(stream: TcpStream, heard: Heard, refused: usize) {
     }
 }
 
-/// The names with which a mail server was greeted.
+/// Returns the host names from the received `EHLO` commands.
 fn greetings(heard: &Heard) -> Vec<String> {
     heard.lock().unwrap().0.iter().filter_map(|command| command.strip_prefix("EHLO ")).map(str::to_owned).collect()
 }
@@ -218,17 +219,17 @@ async fn a_stalled_recipient_delays_no_other_mail() {
         let body = InvitationBody { email, ..InvitationBody::default() };
         invitations::create(&site.system, &owner, body, None).await.unwrap();
     };
-    // More than are sent at once.
+    // Queue more mails than the worker sends concurrently.
     for number in 0..5 {
         invite(format!("{number}.stalled@example.com")).await;
     }
     let is_stalled = || heard.lock().unwrap().0.iter().any(|command| command.contains("stalled@"));
-    timeout(Duration::from_secs(20), until(&is_stalled)).await.expect("a mail hangs");
+    timeout(Duration::from_secs(20), until(&is_stalled)).await.expect("no mail stalled in time");
     invite("bo@example.com".into()).await;
     test(&site.system, &owner).await.unwrap();
     let both_arrived = || ["bo@example.com", "Test email"].iter().all(|text| heard.lock().unwrap().1.contains(text));
-    // A stalled connection ends after 30 seconds.
-    timeout(Duration::from_secs(25), until(&both_arrived)).await.expect("the others arrive");
+    // A stalled connection times out after 30 seconds.
+    timeout(Duration::from_secs(25), until(&both_arrived)).await.expect("the other mails didn't arrive in time");
     worker.abort();
 }
 

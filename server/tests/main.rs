@@ -1,7 +1,7 @@
-//! The server over HTTP: pages and their forms, logins, live news, what goes out, and how it is operated. The REST
-//! interface is tried in `rest`.
+//! HTTP tests of the server: pages and forms, logins, live updates, outgoing messages and operations. The REST API is
+//! tested in `rest`.
 //!
-//! One program, because linking one for each file takes longer than the tests.
+//! The tests share one binary, because linking one per file takes longer than running them.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod accounts;

@@ -1,4 +1,4 @@
-//! Running it: health, metrics, the first start, backup and restore.
+//! Operating the server: health checks, metrics, bootstrap, admin commands, backup and restore.
 
 use std::os::unix::fs::FileExt;
 use std::path::Path;
@@ -129,7 +129,7 @@ async fn a_configuration_that_asks_for_half_an_owner_is_refused_in_words() {
     assert!(no(lost).await.starts_with("Can't read /nowhere/password"));
 }
 
-/// Runs `server` with a SQLite database in this folder.
+/// Runs a `server` command against a SQLite database in `folder`.
 pub async fn run(folder: &Path, arguments: &[&str]) -> Result<(), Failure> {
     let url = format!("sqlite://{}", folder.join("data/countersign.db").display());
     commands::run(Cli::parse_from(["server", "--database-url", &url].iter().chain(arguments))).await
@@ -157,7 +157,7 @@ async fn the_audit_key_is_made_at_the_first_start_or_taken_from_a_file() {
         let wrong = key(&["--audit-key-file", path]).await.unwrap_err().to_string();
         assert!(wrong.contains(begins) && wrong.ends_with("must have 64 hexadecimal digits"), "{wrong}");
     }
-    // It only keeps from signing: the database is opened all the same, as every command does.
+    // An invalid key file only prevents signing. Commands can still open the database.
     run(folder, &["--audit-key-file", path, "migrate"]).await.unwrap();
     run(folder, &["--audit-key-file", path, "admin", "setup-link"]).await.unwrap();
     std::fs::write(&file, "07".repeat(32) + "\n").unwrap();
@@ -265,7 +265,7 @@ async fn a_backup_that_fails_leaves_no_file() {
     let table = Statement::from_string(DatabaseBackend::Sqlite, table);
     let start: i64 = connection.query_one_raw(table).await.unwrap().unwrap().try_get_by_index(0).unwrap();
     connection.close().await.unwrap();
-    // SQLite notices the damage when it reads the table, and not before.
+    // SQLite only detects the corruption when it reads the table.
     let file = std::fs::File::options().write(true).open(&database).unwrap();
     file.write_all_at(&[0xff; 4096], start.try_into().unwrap()).unwrap();
     let backup = folder.join("backup.db");
@@ -278,7 +278,7 @@ async fn a_restore_leaves_the_backup_as_it_was() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     run(folder, &["migrate"]).await.unwrap();
-    // Names that people give to copies, and that lie beside the database.
+    // Typical names for backups in the database's own folder.
     for name in ["countersign.db.copy", "countersign.db.restored"] {
         let backup = folder.join("data").join(name);
         let file = backup.to_str().unwrap();

@@ -1,4 +1,4 @@
-//! What people and programs are told while the database can't do its work.
+//! Responses to browsers and API clients while the database is unavailable or read-only.
 
 use crate::site::{PASSWORD, Site, sign_in, site, value};
 use app::Refused;
@@ -10,12 +10,12 @@ use serde_json::Value;
 
 const AWAY: &str = "The database can't be reached right now. Try again in a moment.";
 
-/// Submits a form that the server refuses, which a browser without script gets back by its session.
+/// Submits an invalid form. Without JavaScript, the server must store it in the session to show it again.
 async fn submit(browser: &TestServer, accept: &str) -> TestResponse {
     browser.post("/forms/projects/create").add_header(header::ACCEPT, value(accept)).form(&[("name", "")]).await
 }
 
-/// Whether an answer says that the database is away, and when to try again.
+/// Asserts a 503 response with a `Retry-After` header.
 fn says_away(answer: &TestResponse) {
     answer.assert_status_service_unavailable();
     answer.assert_header(header::RETRY_AFTER, "3");
@@ -39,7 +39,7 @@ async fn who_is_signed_in_is_told_that_the_database_is_away() {
     browser.get("/readyz").await.assert_text("the database does not answer\n");
 }
 
-/// Lets nothing be written any more. SQLite keeps that for each connection, so all of them are told.
+/// Makes the database read-only. SQLite's `query_only` applies per connection, so it's set on every pooled one.
 async fn forbid_writing(site: &Site) {
     let mut all = Vec::new();
     for _ in 0..16 {
@@ -59,12 +59,12 @@ async fn people_read_on_while_nothing_can_be_written() {
     site.owner().await;
     let browser = site.signed_in("di@example.com").await;
     forbid_writing(&site).await;
-    // From then on each request would note that the session is in use.
+    // After this delay, each request tries to record the session's last use.
     site.clock.advance(TimeDelta::minutes(11));
     for address in ["/approvals", "/settings/teams", "/api/v1/session"] {
         browser.get(address).await.assert_status_ok();
     }
-    // What would be lost is told.
+    // Requests that need to write report the outage.
     let refused = submit(&browser, "text/html").await;
     says_away(&refused);
     assert_eq!(refused.text(), format!("{AWAY}\n"));

@@ -1,4 +1,4 @@
-//! The limits of the loop that drives every outbox, with an outbox in memory.
+//! Concurrency limits of the worker loop that drives every outbox, tested with an in-memory outbox.
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::site::site;
 
-/// The one receiver that answers at once. All others hang until they are released.
+/// The only receiver that responds immediately. All others hang until they are released.
 const WORKING: u32 = 0;
 
 #[derive(Debug, Default)]
@@ -98,10 +98,10 @@ impl MemoryOutbox {
 
     async fn wait_for(self, condition: impl FnMut(&Progress) -> bool) {
         let mut progress = self.0.progress.subscribe();
-        timeout(Duration::from_secs(30), progress.wait_for(condition)).await.expect("the loop makes progress").unwrap();
+        timeout(Duration::from_secs(30), progress.wait_for(condition)).await.expect("the outbox loop made no progress").unwrap();
     }
 
-    /// Returns the receivers in flight, once the loop has had several polls to start more.
+    /// Returns the receivers in flight, after the loop has had several polls to start more calls.
     async fn steady_calls(self) -> Vec<u32> {
         let polls = self.0.progress.borrow().polls;
         self.wait_for(|progress| progress.polls > polls + 3).await;

@@ -1,4 +1,4 @@
-//! Sending events: the connections, against a receiver on this machine.
+//! Webhook delivery over HTTP, tested against a local receiver.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -21,10 +21,10 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-/// What was received: the path, the headers, the body.
+/// The path, headers and body of each received HTTP request.
 type Received = Arc<Mutex<Vec<(String, HeaderMap, Bytes)>>>;
 
-/// A receiver whose paths say how it answers.
+/// A mock webhook receiver. The request path selects its response.
 struct Receiver {
     url: String,
     received: Received,
@@ -78,7 +78,7 @@ async fn webhook(site: &Site, owner: &Caller, url: &str) -> WebhookCreated {
     webhooks::create(&site.system, owner, body, None).await.unwrap()
 }
 
-/// Sends one test to a webhook and gives its delivery after the attempt.
+/// Sends a test event to a webhook and returns the delivery after its first attempt.
 async fn tried(site: &Site, owner: &Caller, hook: &WebhookCreated) -> messages::webhooks::DeliveryView {
     let sender = Sender::new(site.system.egress());
     let test = webhooks::test(&site.system, owner, hook.webhook.id).await.unwrap();
@@ -114,7 +114,7 @@ async fn an_answer_counts_although_its_body_never_ends() {
     let (site, owner) = site().await;
     let receiver = receiver().await;
     let hook = webhook(&site, &owner, &format!("{}/unending", receiver.url)).await;
-    let delivery = timeout(Duration::from_secs(12), tried(&site, &owner, &hook)).await.expect("it ends");
+    let delivery = timeout(Duration::from_secs(12), tried(&site, &owner, &hook)).await.expect("the delivery didn't finish in time");
     assert_eq!(delivery.state, DeliveryState::Delivered, "{delivery:?}");
     let last = delivery.last.unwrap();
     assert_eq!((last.status, last.response.as_str()), (Some(200), "thanks"));
@@ -240,9 +240,9 @@ async fn the_worker_sends_what_happens_and_finishes_what_it_began() {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    timeout(Duration::from_secs(20), arrived).await.expect("it arrives");
+    timeout(Duration::from_secs(20), arrived).await.expect("the event didn't arrive in time");
     closing.cancel();
-    timeout(Duration::from_secs(20), worker).await.expect("the worker ends").unwrap();
+    timeout(Duration::from_secs(20), worker).await.expect("the worker didn't stop in time").unwrap();
     let (_, _, body) = receiver.received.lock().unwrap().pop().unwrap();
     let body: serde_json::Value = serde_json::from_slice(&body).unwrap();
     assert_eq!((&body["specversion"], &body["type"]), (&"1.0".into(), &"dev.countersign.team.created".into()));
@@ -272,7 +272,7 @@ async fn hanging_receivers_delay_no_other() {
         webhooks::test(&site.system, &owner, working.webhook.id).await.unwrap();
         received("/ok", 1).await;
     };
-    // A call that hangs ends after 15 seconds.
-    timeout(Duration::from_secs(14), arrived).await.expect("it arrives while all others hang");
+    // A hanging call times out after 15 seconds.
+    timeout(Duration::from_secs(14), arrived).await.expect("the hanging receivers delayed the working one");
     worker.abort();
 }

@@ -1,4 +1,4 @@
-//! Passkeys as a browser uses them: the steps of Web Authentication, and what a key without a PIN can do.
+//! Passkeys in a browser: WebAuthn's verification steps, and the limits of a security key without a PIN.
 
 use axum::http::header;
 use axum_test::{TestResponse, TestServer};
@@ -39,7 +39,7 @@ impl Scene {
         factors::add_passkey(system, self.login, proof, "Key", ("challenge", &made)).await.map(drop)
     }
 
-    /// Returns whether the passkey alone logs in.
+    /// Returns whether the passkey can log in without a password.
     async fn logs_in(&self, passkey: &mut Passkey) -> bool {
         let browser = self.site.browser();
         submit_signed(&browser, "factors/log-in", passkey, &[]).await;

@@ -1,4 +1,4 @@
-//! All of a payload as a file, and the page of one that is large.
+//! Payload downloads, and pages and forms with large payloads.
 
 use crate::site::{Site, site, value};
 use app::Refused;
@@ -11,7 +11,7 @@ use serde_json::json;
 use server::router::MAX_BODY;
 use service::{Caller, directory, requests};
 
-/// Opens a request by the owner.
+/// Opens a deploy request as the owner, creating its project and environment if needed.
 async fn opened(site: &Site, owner: &Caller, payload: Option<PayloadBody>) -> RequestView {
     let system = &site.system;
     let project = ProjectBody { slug: "api".into(), name: "API".into(), aliases: None };
@@ -108,7 +108,7 @@ async fn the_page_of_a_payload_of_five_megabytes_is_as_small_as_others() {
     }
 }
 
-/// Submits the form that opens a request, with a payload as browsers encode it.
+/// Submits the form that opens a request. `payload` must already be URL-encoded.
 async fn submit(browser: &TestServer, accept: &str, payload: &str) -> TestResponse {
     let others = "action=release.deploy&target.project=api&target.environment=production&reason=Fix";
     browser
@@ -126,7 +126,7 @@ async fn a_form_takes_the_largest_payload_in_any_language() {
     let owner = site.owner().await;
     opened(&site, &owner, None).await;
     let browser = site.signed_in("di@example.com").await;
-    // Two bytes each.
+    // Each character is two bytes.
     let letters = "%C3%A9".repeat(PAYLOAD_MOST / 2);
     submit(&browser, "application/json", &letters).await.assert_status_success();
     let refused = submit(&browser, "application/json", &(letters + "%C3%A9")).await;

@@ -1,4 +1,4 @@
-//! Jobs of pipelines that present an ID token, with an issuer on this machine.
+//! CI jobs that exchange an ID token for an API token, tested against a local mock issuer.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -22,16 +22,16 @@ use service::accounts::code_hosts;
 use service::{directory, service_accounts};
 use tokio::net::TcpListener;
 
-/// An issuer of ID tokens, as GitHub is one.
+/// A mock issuer of ID tokens, like GitHub's.
 struct Issuer {
     url: String,
-    /// The id of its key, each time that the keys were fetched, and the present one at the end.
+    /// The initial key ID, followed by one entry per key fetch or rotation. The last entry is the current ID.
     kids: Arc<Mutex<Vec<&'static str>>>,
-    /// Whether it answers with an error in place of its keys.
+    /// Whether the key endpoint responds with an error.
     away: Arc<AtomicBool>,
 }
 
-/// Its key, which changes its id only.
+/// Returns the signing key under the given ID. The key material is always the same.
 fn key(kid: &str) -> CoreRsaPrivateSigningKey {
     CoreRsaPrivateSigningKey::from_pem(include_str!("issuer.pem"), Some(JsonWebKeyId::new(kid.to_owned()))).unwrap()
 }
@@ -63,12 +63,11 @@ async fn issuer() -> Issuer {
 }
 
 impl Issuer {
-    /// How often its keys were fetched.
     fn fetched(&self) -> usize {
         self.kids.lock().unwrap().len() - 1
     }
 
-    /// An ID token of a job on the branch `main` of acme/shop, which Bo started, with these claims in place of its own.
+    /// Returns an ID token for a job that Bo started on the `main` branch of acme/shop. `claims` override the defaults.
     fn id_token(&self, site: &Site, id: &str, claims: &Value) -> String {
         let now = site.system.now().timestamp();
         let mut all = json!({
@@ -84,7 +83,7 @@ impl Issuer {
     }
 }
 
-/// An organization whose service account trusts an issuer.
+/// Creates an organization with a service account that trusts `issuer`.
 async fn scene(issuer: &str) -> Site {
     let site = site_with(&["--webhook-networks", "127.0.0.0/8"]).await;
     let owner = site.owner().await;
@@ -138,7 +137,7 @@ async fn a_job_gets_an_api_token_and_asks_for_who_started_it() {
     };
     let opened = open(None).await;
     assert_eq!((&opened["requester"]["name"], &opened["openedBy"]["name"]), (&json!("Bo"), &json!("Deployments")));
-    // No job names someone else.
+    // A job can't name a different person as its starter.
     assert_eq!(open(Some("di@example.com")).await["errors"][0]["field"], "triggeredBy");
 }
 
@@ -174,7 +173,7 @@ async fn an_id_token_that_is_not_genuine_or_not_for_this_is_refused() {
         assert!(problem["type"].as_str().unwrap().ends_with("#problem-id-token-refused"), "{problem}");
         assert!(problem["detail"].as_str().unwrap().contains(says), "{says}: {problem}");
     }
-    // None of them used up the genuine one, which works once.
+    // The failed attempts didn't consume the valid token, which works exactly once.
     present(&job, &genuine).await.assert_status(StatusCode::CREATED);
     let again: Value = present(&job, &genuine).await.json();
     assert!(again["detail"].as_str().unwrap().contains("already used"), "{again}");
@@ -191,7 +190,7 @@ async fn keys_are_kept_and_fetched_again_for_one_that_is_new() {
     assert_eq!(issuer.fetched(), 1);
     issuer.kids.lock().unwrap().push("second");
     let before = issuer.fetched();
-    // Not at once, so that no one can make us ask all the time.
+    // Refetching is throttled, so no one can force a fetch on every call.
     present(&job, &issuer.id_token(&site, "3", &json!({}))).await.assert_status(StatusCode::UNAUTHORIZED);
     assert_eq!(issuer.fetched(), before);
     site.clock.advance(TimeDelta::seconds(10));
@@ -234,7 +233,7 @@ async fn attempts_from_one_address_are_limited() {
 #[tokio::test]
 async fn an_issuer_that_does_not_answer_is_named() {
     let issuer = issuer().await;
-    // Nothing is there.
+    // The mock issuer serves nothing at this path.
     let site = scene(&format!("{}/none", issuer.url)).await;
     let claims = json!({ "iss": format!("{}/none", issuer.url) });
     let answer = present(&site.browser(), &issuer.id_token(&site, "1", &claims)).await;
@@ -255,13 +254,13 @@ async fn a_rerun_by_someone_else_has_no_known_starter() {
     }
 }
 
-/// Presents an ID token with these claims. Returns why it's refused, if it is.
+/// Exchanges an ID token with these claims. Returns the error detail if it's refused.
 async fn refusal(site: &Site, issuer: &Issuer, claims: Value) -> Option<String> {
     let id_token = issuer.id_token(site, &uuid::Uuid::now_v7().to_string(), &claims);
     present(&site.browser(), &id_token).await.json::<Value>()["detail"].as_str().map(str::to_owned)
 }
 
-/// Lets the service account trust one more pipeline of this issuer. Returns the owner's browser.
+/// Adds a trusted pipeline from this issuer to the service account. Returns the owner's browser.
 async fn trust(site: &Site, issuer: &Issuer, mut pipeline: Value) -> TestServer {
     let di = site.signed_in("di@example.com").await;
     let account = di.get("/api/v1/service-accounts").await.json::<Value>()["items"][0]["id"].clone();

@@ -1,4 +1,4 @@
-//! Outgoing proxies, with the server as a process, since they come from its environment.
+//! Outgoing HTTP proxies. The server runs as a child process, because it reads proxy settings from its environment.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
@@ -15,10 +15,10 @@ use tokio::net::TcpListener;
 
 use crate::site::PASSWORD;
 
-/// No name server knows this name (RFC 6761), so only the proxy can answer for it.
+/// A host that never resolves (RFC 6761), so only the proxy can respond for it.
 const ISSUER: &str = "http://idp.invalid";
 
-/// A proxy that answers every request itself, as the issuer would, and opens no tunnel.
+/// A mock proxy that responds to plain requests as the issuer would, and refuses tunnels.
 struct Proxy {
     url: String,
     /// The head of each request, in lower case.
@@ -58,7 +58,7 @@ impl Proxy {
     }
 }
 
-/// A running server, and the session of its owner.
+/// A running server process with its owner's session.
 struct Server {
     process: Child,
     url: String,
@@ -103,13 +103,13 @@ impl Server {
             .unwrap()
     }
 
-    /// Returns where a login with the provider leads.
+    /// Starts a single sign-on login and returns the redirect location.
     async fn start_login(&self) -> String {
         let answer = self.client.get(format!("{}/login/with/idp", self.url)).send().await.unwrap();
         answer.headers()[header::LOCATION].to_str().unwrap().to_owned()
     }
 
-    /// Sends a test to a new webhook, and returns the first attempt.
+    /// Sends a test event to a new webhook, and returns the first attempt.
     async fn try_webhook(&self, url: &str) -> Value {
         let body = json!({ "name": url, "url": url, "events": ["team.*"] });
         let webhook = self.api(Method::POST, "/webhooks", body).await["webhook"]["id"].clone();
@@ -182,7 +182,7 @@ async fn webhooks_use_their_own_proxy_only_for_addresses_that_they_can_call() {
     let refused = open.try_webhook("https://localhost:9/").await;
     assert!(refused["error"].as_str().unwrap().contains("the proxy can't be reached, or refused"), "{refused}");
     assert!(proxy.request("connect localhost:9 ").is_some());
-    // Without TLS, the proxy gets the address that was checked.
+    // Without TLS, the proxy gets the validated IP address instead of the host name.
     open.try_webhook("http://localhost:9/plain").await;
     let plain = proxy.request("post http://127.0.0.1:9/plain ").or(proxy.request("post http://[::1]:9/plain "));
     assert!(plain.is_some_and(|head| head.contains("host: localhost:9\r\n")));

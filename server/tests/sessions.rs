@@ -1,4 +1,4 @@
-//! Browser sessions: when they begin, when they end, and what the cookie is.
+//! Browser sessions: their lifetime and their cookie.
 
 use crate::site::codes::code;
 use crate::site::{PASSWORD, config, organization, secret, session_cookie, sign_in, site_with, value};
@@ -10,7 +10,7 @@ use service::accounts::factors::{self, Proof};
 use service::accounts::{login, organizations, recovery};
 use service::directory::{self, members};
 
-/// The session cookie of an answer, as a browser sends it back.
+/// Returns the `name=value` part of a response's session cookie.
 fn cookie(answer: &TestResponse) -> String {
     session_cookie(answer).unwrap().split(';').next().unwrap().to_owned()
 }

@@ -1,18 +1,18 @@
-//! Forms that are sent twice: a second click creates nothing, and its answer is as good as the first.
+//! Double form submissions. The second one creates nothing, and gets the same response as the first.
 
 use crate::site::{site, value};
 use axum::http::{StatusCode, header};
 use axum_test::TestServer;
 use serde_json::Value;
 
-/// Sends a form as a browser does, and gives the address of the next page.
+/// Submits a form as a browser does, and returns the redirect location.
 async fn submit(browser: &TestServer, form: &str, fields: &[(&str, &str)]) -> String {
     let answer = browser.post(form).add_header(header::ACCEPT, value("text/html")).form(fields).await;
     answer.assert_status(StatusCode::SEE_OTHER);
     answer.header("location").to_str().unwrap().to_owned()
 }
 
-/// A form: its address, the page that follows, its fields, and what that page says.
+/// A form's path, the REST list of the items it creates, its fields, and text expected on the next page.
 type Form = (&'static str, &'static str, &'static [(&'static str, &'static str)], &'static str);
 
 #[tokio::test]

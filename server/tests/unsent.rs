@@ -1,4 +1,5 @@
-//! What people write while their session ends: theirs again after they log in, and nobody else's.
+//! Form input submitted after the session ended. It's restored once the same user logs in again, and never for anyone
+//! else.
 
 use crate::site::{PASSWORD, Site, organization, session_cookie, sign_in, site, value};
 use axum::http::{StatusCode, header};
@@ -9,7 +10,7 @@ use service::accounts::organizations;
 const PAGE: &str = "/settings/projects/new";
 const FORM: &str = "/forms/projects/create";
 
-/// A browser whose reader has been logged out while they look at a page.
+/// Returns a browser whose session ended while the form page was open.
 async fn logged_out(site: &Site) -> TestServer {
     let browser = site.signed_in("di@example.com").await;
     browser.get(PAGE).await.assert_status_ok();
@@ -17,7 +18,6 @@ async fn logged_out(site: &Site) -> TestServer {
     browser
 }
 
-/// Submits the form of the page.
 async fn submit(browser: &TestServer, accept: &str, name: &str) -> TestResponse {
     browser
         .post(FORM)

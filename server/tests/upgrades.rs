@@ -1,4 +1,4 @@
-//! What an update leaves beside a SQLite database.
+//! Automatic backups of a SQLite database before migrations.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -10,7 +10,7 @@ use tempfile::TempDir;
 
 const RELEASE: &str = env!("CARGO_PKG_VERSION");
 
-/// A folder in which the server finds the first release's database.
+/// Returns a working folder that contains a copy of the first release's database.
 pub fn first_release() -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("data")).unwrap();
@@ -19,7 +19,7 @@ pub fn first_release() -> TempDir {
     folder
 }
 
-/// The names of the backups beside the database, in their order.
+/// Returns the sorted names of the backups in the database's folder.
 fn backups(folder: &Path) -> Vec<String> {
     let files = fs::read_dir(folder.join("data")).unwrap();
     let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
@@ -28,7 +28,7 @@ fn backups(folder: &Path) -> Vec<String> {
     backups
 }
 
-/// What the backup is called that the first update by this release leaves.
+/// Returns the name of the first backup that this release creates.
 fn backup() -> String {
     format!("countersign.db.before-{RELEASE}.bak")
 }
@@ -81,7 +81,7 @@ async fn no_backup_is_overwritten_and_none_is_kept_twice() {
         connection.execute_unprepared(statement).await.unwrap();
         connection.close().await.unwrap();
     };
-    // A migration adds this column, too, and fails.
+    // A migration adds this column too, so it will fail.
     change("ALTER TABLE webhooks ADD COLUMN chat TEXT").await;
     for _ in 0..2 {
         let no = run(folder, &["migrate"]).await.unwrap_err().to_string();
@@ -97,7 +97,7 @@ async fn no_backup_is_overwritten_and_none_is_kept_twice() {
 async fn without_a_backup_nothing_is_updated_unless_that_is_wanted() {
     let folder = first_release();
     let folder = folder.path();
-    // The copy can't be written where a folder is in its way.
+    // A folder at the temporary file's path makes the backup fail.
     fs::create_dir(folder.join("data/countersign.db.unfinished")).unwrap();
     let no = run(folder, &["migrate"]).await.unwrap_err().to_string();
     assert!(no.contains("can't be backed up first: Can't remove"), "{no}");

@@ -1,4 +1,4 @@
-//! What a browser gets: pages, forms without script, files, headers. The router runs in process.
+//! The web layer, through the in-process router: pages, forms without JavaScript, static files and headers.
 
 use app::form;
 use app::{Refused, page};
@@ -13,7 +13,7 @@ use server::web::{forms, pages};
 use tower_cookies::Cookies;
 use tower_sessions::Session;
 
-/// A server function as every form has one.
+/// A sample server function behind the test form.
 #[server(endpoint = "test/rename")]
 pub async fn rename(id: u32, name: String, password: String) -> Result<(), Refused> {
     match name.trim() {
@@ -40,7 +40,7 @@ fn Form() -> impl IntoView {
     }
 }
 
-/// A browser, and the site that it must not outlive.
+/// Returns an anonymous browser, and the site that it must not outlive.
 async fn visitor() -> (TestServer, crate::site::Site) {
     let site = crate::site::site().await;
     (site.browser(), site)
@@ -59,15 +59,15 @@ fn Document(children: Children) -> impl IntoView {
     }
 }
 
-/// An island, which needs the scripts of its page.
+/// A sample island. A page that contains an island must load its scripts.
 #[island]
 pub fn Reacting() -> impl IntoView {
     view! { <p>"It reacts."</p> }
 }
 
-/// A site with one page, the form above; `/missing` and `/island` show the page helper.
+/// Returns a router with the sample form at `/things/1`, a failing page at `/missing`, and an island at `/island`.
 async fn form_site() -> (TestServer, crate::site::Site) {
-    // Making the whole router also starts the executor that rendering needs.
+    // Building the full router also starts the async executor that rendering needs.
     let (_, site) = visitor().await;
     async fn with_form(session: Session, cookies: Cookies, request: Request<Body>) -> axum::response::Response {
         pages::render(&session, &cookies, request, || {}, || view! { <Document><Form/></Document> }).await
@@ -222,7 +222,7 @@ async fn a_post_from_another_site_is_refused() {
 async fn a_form_survives_a_proxy_that_changes_the_host() {
     let public = "http://countersign.example.com";
     let submit = async |site: &crate::site::Site| {
-        // As nginx passes it on. Over plain HTTP, browsers don't say where a form comes from but by its origin.
+        // Send the headers as nginx forwards them. Over plain HTTP, browsers send `Origin` but not `Sec-Fetch-Site`.
         let browser = site.browser();
         let form = browser.post("/theme").form(&[("theme", "dark")]);
         form.add_header(header::HOST, "127.0.0.1:3000").add_header(header::ORIGIN, public).await

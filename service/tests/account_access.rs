@@ -1,4 +1,4 @@
-//! Getting back into an account, its email address, and mail about who else logs in.
+//! Password resets, email address changes, and emails about new logins.
 
 use crate::support::mails::{lease_mails, settle_mail};
 use crate::support::{Cast, PASSWORD, World, field, no, password, secret, world_with_cast};
@@ -18,14 +18,14 @@ use std::net::{IpAddr, Ipv4Addr};
 const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const NEW: &str = "battery staple";
 
-/// A world with the cast that sends mail.
+/// Returns the standard test world with email configured.
 async fn mailing() -> (World, Cast) {
     let (mut world, cast) = world_with_cast().await;
     world.system = world.system.with_mail("Countersign <countersign@example.com>");
     (world, cast)
 }
 
-/// Sends what is due.
+/// Marks all due emails as sent, and returns them.
 async fn sent(world: &World) -> Vec<OutgoingMail> {
     let parcels = lease_mails(&world.system).await.unwrap();
     for parcel in &parcels {
@@ -34,7 +34,7 @@ async fn sent(world: &World) -> Vec<OutgoingMail> {
     parcels
 }
 
-/// To whom letters go and what they are about.
+/// Sends all due emails. Returns a sorted `address: subject` line for each.
 async fn told(world: &World) -> Vec<String> {
     let mut told: Vec<_> =
         sent(world).await.iter().map(|parcel| format!("{}: {}", parcel.to_address, parcel.letter.subject)).collect();
@@ -42,7 +42,7 @@ async fn told(world: &World) -> Vec<String> {
     told
 }
 
-/// The secret of the link in a letter.
+/// Returns the secret from the link in an email.
 fn link(parcel: &OutgoingMail) -> &str {
     let links = parcel.letter.text.split_whitespace().filter(|word| word.starts_with("https://"));
     secret(links.max_by_key(|url| url.len()).unwrap())
@@ -153,7 +153,7 @@ async fn an_email_that_could_not_be_sent_is_tried_again_with_a_link_of_its_own()
     for parcel in [&first[0], &second[0]] {
         recovery::show(&world.system, link(parcel)).await.unwrap();
     }
-    // Nobody waits for it any more.
+    // An email that wasn't sent in time is dropped.
     recovery::request(&world.system, "bo@example.com", HERE).await.unwrap();
     world.clock.advance(TimeDelta::hours(2));
     assert_eq!(sent(&world).await.len(), 0);
@@ -272,7 +272,7 @@ async fn an_address_that_has_an_account_is_not_given_to_another() {
     email::request_change(system, bo, "ana@example.com", &password(PASSWORD), None).await.unwrap();
     assert_eq!(told(&world).await, ["ana@example.com: Your email address already has a Countersign account"]);
 
-    // Somebody else can be first, too.
+    // Someone else can also take the address between the request and its verification.
     email::request_change(system, bo, "free@example.com", &password(PASSWORD), None).await.unwrap();
     let mails = sent(&world).await;
     let ana = login_of(&world, "ana@example.com").await;
@@ -334,7 +334,7 @@ async fn a_new_browser_is_mailed_about_and_a_known_one_is_not() {
     assert_eq!(note(&firefox, Some("desk")).await, 0);
     assert_eq!(note(&firefox, Some("phone")).await, 1);
     assert_eq!(note(&firefox, Some("phone")).await, 0);
-    // Programs keep no cookies.
+    // API clients have no cookies, so their user agent and IP address identify them.
     let program = |address: [u8; 4]| Browser::new("countersign/0.2.0", address.into());
     assert_eq!(note(&program([10, 0, 0, 1]), None).await, 1);
     assert_eq!(note(&program([10, 0, 0, 1]), None).await, 0);
@@ -358,7 +358,7 @@ async fn someone_who_was_away_for_years_is_mailed_about_a_new_browser() {
     world.clock.advance(TimeDelta::days(800));
     sessions::delete_expired(system).await.unwrap();
     assert_eq!(note("phone").await, 1);
-    // The old one is forgotten now.
+    // Now the old browser is purged.
     sessions::delete_expired(system).await.unwrap();
     assert_eq!(note("desk").await, 1);
 }

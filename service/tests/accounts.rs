@@ -1,4 +1,4 @@
-//! Set-up, bootstrap, logging in, sessions, tenancy of logins.
+//! Setup, bootstrap, login, sessions, and logins in several organizations.
 
 use crate::support::{PASSWORD, World, field, no, password, secret, world, world_with_cast};
 use chrono::TimeDelta;

@@ -1,4 +1,4 @@
-//! The audit timeline: what narrows it, how it is paged, and what an export of it holds.
+//! The audit timeline: filters, pagination and CSV export.
 
 use crate::support::{Cast, World, field, no, world_with_cast};
 use chrono::TimeDelta;
@@ -20,13 +20,13 @@ use service::store::events;
 use service::store::log::search::LOOKED_AT;
 use service::{Caller, bindings, directory, policies, requests};
 
-/// What fits, as one page.
+/// Returns one page of matching events, and the cursor of the next page.
 async fn page(world: &World, caller: &Caller, filter: &Filter, seek: Seek) -> (Vec<EventView>, Option<String>) {
     let page = audit::list(&world.system, caller, filter, &seek).await.unwrap();
     (page.items, page.next)
 }
 
-/// Everything that fits as "kind subject", the oldest first.
+/// Returns the first page of matching events as "kind subject" lines, oldest first.
 async fn told(world: &World, caller: &Caller, filter: &Filter) -> Vec<String> {
     let (events, _) = page(world, caller, filter, Seek::first()).await;
     events.iter().rev().map(|event| format!("{} {}", event.kind.unwrap().key(), event.subject)).collect()
@@ -42,7 +42,7 @@ async fn open(world: &World, caller: &Caller, environment: &str, reason: &str) -
     requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }
 
-/// Appends events of a member, a minute apart.
+/// Appends events by Bo, one minute apart.
 async fn append(world: &World, cast: &Cast, session: Option<BreakGlassSessionId>, happenings: Vec<Happening>) {
     let tx = world.system.store.write().await.unwrap();
     let events: Vec<Event> = (0i32..)
@@ -64,7 +64,7 @@ async fn append(world: &World, cast: &Cast, session: Option<BreakGlassSessionId>
     tx.commit().await.unwrap();
 }
 
-/// A session of Bo's.
+/// Inserts a break-glass session held by Bo.
 async fn session(world: &World, cast: &Cast) -> BreakGlassSessionId {
     let request = open(world, &cast.bo, "staging", "Break the glass").await;
     let id = BreakGlassSessionId(world.system.new_id());
@@ -234,7 +234,7 @@ async fn a_text_is_found_in_subject_and_detail_whatever_its_case_and_wildcards_s
         ("A_B", Some(2)),
         ("c:\\TEMP", Some(3)),
     ] {
-        // Only PostgreSQL knows the capitals of letters beyond ASCII.
+        // Only PostgreSQL folds the case of non-ASCII letters.
         let found = find(text).await;
         match comment {
             Some(comment) => assert_eq!(found, [comments[comment]], "{text}"),
@@ -265,7 +265,7 @@ async fn pages_follow_each_other_without_a_gap_or_a_repetition_whatever_narrows_
         let newest = whole.iter().map(|event| event.sequence).max().unwrap();
         let (mut walked, mut after) = (Vec::new(), None);
         loop {
-            // What comes meanwhile moves nothing of what was there.
+            // Events appended between pages don't shift the existing ones.
             append(&world, &cast, None, vec![commented("part of what came later")]).await;
             let (events, next) = page(&world, &cast.di, &filter, Seek { after, limit: Some(5) }).await;
             walked.extend(events.into_iter().filter(|event| event.sequence <= newest));
@@ -309,7 +309,7 @@ async fn a_text_that_is_nowhere_is_looked_for_in_so_many_events_a_page_and_no_mo
     let (events, next) = page(&world, &cast.di, &filter, Seek { after: next, limit: None }).await;
     assert_eq!((events.len(), next), (1, None));
 
-    // Of two kinds, each has half of them.
+    // With two kinds, each gets half of the scan limit.
     let filter = Filter { kinds: vec![EventKind::FollowUpDone, EventKind::TeamCreated], ..filter };
     let mut after = None;
     for _ in 0..2 {
@@ -344,7 +344,6 @@ async fn the_log_is_read_by_those_who_may_and_holds_nothing_of_another_organizat
     assert_eq!(no(export::begin(&world.system, &token, &Filter::default(), Format::Csv).await), scope);
 }
 
-/// A whole export.
 async fn read(world: &World, caller: &Caller, filter: &Filter) -> String {
     let mut export = export::begin(&world.system, caller, filter, Format::Csv).await.unwrap();
     let mut bytes = Vec::new();
@@ -369,7 +368,7 @@ async fn an_export_holds_what_fits_in_order_up_to_the_event_that_tells_of_it() {
     open(&world, &cast.el, "production", "=HYPERLINK(\"https://evil.example\";\"a, b\")\r\nand more").await;
     let filter = Filter { project: Some("api".into()), kinds: vec![EventKind::RequestOpened], ..Filter::default() };
     let mut export = export::begin(&world.system, &cast.di, &filter, Format::Csv).await.unwrap();
-    // It came after the export was asked for.
+    // This request comes after the export began, so it's excluded.
     open(&world, &cast.el, "production", "Later").await;
     assert_eq!(export.file_name, "countersign-audit-acme-2026-01-07.csv");
     let mut bytes = Vec::new();

@@ -1,4 +1,4 @@
-//! Exports that anybody can verify.
+//! Signed audit exports that anyone can verify offline.
 
 use crate::support::{Cast, World, world_with_cast};
 use governance::audit::{Header, Intact, PublicKey, Verifier};
@@ -8,7 +8,7 @@ use service::audit::export::{self, Format};
 use service::audit::{self, Filter};
 use std::time::Duration;
 
-/// A whole export, line by line.
+/// Returns the lines of a complete JSONL export.
 async fn lines(world: &World, cast: &Cast, filter: &Filter) -> Vec<String> {
     let mut export = export::begin(&world.system, &cast.di, filter, Format::Jsonl).await.unwrap();
     let mut bytes = Vec::new();
@@ -18,7 +18,7 @@ async fn lines(world: &World, cast: &Cast, filter: &Filter) -> Vec<String> {
     String::from_utf8(bytes).unwrap().lines().map(str::to_owned).collect()
 }
 
-/// What a verifier that knows nothing of the server says, with the key that was noted earlier.
+/// Verifies an export offline against a public key.
 fn verified(lines: &[String], key: &str) -> Result<Intact, governance::audit::Fault> {
     let header = Header::read(lines[0].as_bytes()).unwrap();
     let mut verifier = Verifier::new(&header, key.parse::<PublicKey>().unwrap(), Vec::new())?;
@@ -51,7 +51,7 @@ async fn nobody_waits_while_an_export_verifies_the_log() {
     let (world, cast) = world_with_cast().await;
     audit::verify(&world.system, &cast.di).await.unwrap();
     let url = &world.database.url;
-    // SQLite locks no single table.
+    // SQLite has no table-level locks.
     if !url.starts_with("postgres") {
         return;
     }

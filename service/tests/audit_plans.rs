@@ -1,5 +1,5 @@
-//! The audit timeline is read along indexes that stand in its order: neither database reads or sorts a
-//! whole log for a page, however long it is.
+//! Query plans of the audit timeline. Each page is read from an index in page order, so neither database scans or sorts
+//! the whole log.
 
 use crate::support::{Cast, World, world_with_cast};
 use crate::timeline::Timeline;
@@ -32,7 +32,7 @@ async fn busy() -> (World, Cast) {
     (world, cast)
 }
 
-/// How the database would answer a statement, line by line.
+/// Returns the lines of a statement's query plan.
 pub async fn plan(tx: &Tx, query: &SelectStatement) -> Vec<String> {
     let backend = tx.get_database_backend();
     let statement = backend.build(query);
@@ -94,12 +94,12 @@ async fn each_criterion_is_walked_along_its_own_index_in_the_order_of_the_page()
             let page = select(cast.organization, &criteria, &Part { after, end: None, limit: 51 });
             let seen = plan(&tx, &page).await;
             assert!(!scans(&seen), "{criteria:?} behind {after:?}: {seen:#?}");
-            // Of a request there are so few that PostgreSQL may as well sort them.
+            // A request has so few events that PostgreSQL can choose to sort them.
             assert!(!sorts(&seen) || criteria.request.is_some(), "{criteria:?} behind {after:?}: {seen:#?}");
             if tx.get_database_backend() == DatabaseBackend::Sqlite {
                 assert!(seen[0].contains(&format!("USING INDEX {index} ")), "{criteria:?} behind {after:?}: {seen:#?}");
             }
-            // It asks for half of this log, for which PostgreSQL may as well read all of it.
+            // The next query covers half of this log, so PostgreSQL can choose a full scan.
             if tx.get_database_backend() == DatabaseBackend::Sqlite {
                 let last = plan(&tx, &select_last_looked_at(cast.organization, &criteria, after)).await;
                 assert!(!scans(&last) && !sorts(&last), "the end of {criteria:?} behind {after:?}: {last:#?}");
@@ -124,7 +124,7 @@ async fn several_criteria_at_once_scan_no_log_either() {
     ] {
         let seen = plan(&tx, &select(cast.organization, &criteria, &Part { after: None, end: None, limit: 51 })).await;
         assert!(!scans(&seen), "{criteria:?}: {seen:#?}");
-        // A search ends where the first of the kinds has used up its share.
+        // A text search stops when the first kind reaches its share of the scan limit.
         let last = plan(&tx, &select_last_looked_at(cast.organization, &criteria, None)).await;
         assert!(!scans(&last) || tx.get_database_backend() == DatabaseBackend::Postgres, "{criteria:?}: {last:#?}");
     }

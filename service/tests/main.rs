@@ -1,6 +1,6 @@
-//! The verbs on a database: on SQLite, or on PostgreSQL where `TEST_DATABASE_URL` names a database of it.
+//! Tests of the service's operations against a database: SQLite, or PostgreSQL if `TEST_DATABASE_URL` points to one.
 //!
-//! One program, because linking one for each file takes longer than the tests.
+//! The tests share one binary, because linking one per file takes longer than running them.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 mod account_access;

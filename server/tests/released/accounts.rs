@@ -93,7 +93,7 @@ async fn path_of(owner: &TestServer, name: &str) -> String {
 #[tokio::test]
 async fn people_who_are_two_members_are_listed_and_count_once() {
     let (site, owner) = opened().await;
-    // Lena's first member was deactivated by hand, so her second one counts. Daniel left, so his doesn't.
+    // Lena's first member was deactivated manually, so her second one counts. Daniel left, so his second one doesn't.
     assert_eq!(duplicates(&owner).await, ["aiko.new@northwind.example", "daniel.new@northwind.example"]);
     owner.get("/settings/members").await.assert_text_contains("2 members are the same person as another");
 
@@ -109,7 +109,7 @@ async fn people_who_are_two_members_are_listed_and_count_once() {
     let erasure = json!({ "memberName": "Daniel Okafor", "reason": "They asked for it" });
     let refused = owner.post(&format!("{}/erasure", path_of(&owner, "daniel").await)).json(&erasure).await;
     refused.assert_text_contains("daniel.new@northwind.example is the same person");
-    // Deactivating a person by hand reaches their duplicate, too.
+    // Deactivating a member manually also deactivates their duplicate.
     let (path, left) = (path_of(&owner, "aiko").await, json!({ "active": false }));
     if let Some(confirm) = owner.patch(&path).json(&left).await.json::<Value>()["confirm"].as_str() {
         owner.patch(&path).add_query_param("confirm", confirm).json(&left).await.assert_status_ok();

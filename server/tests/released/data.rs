@@ -9,10 +9,10 @@ use governance::policy_file::PolicyFile;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 
-/// The databases that a release left, and what they hold.
+/// A release's fixture folder and the expected contents of its databases.
 pub(super) struct Release {
     folder: &'static str,
-    /// From the tests' own day to some hours after the databases were made.
+    /// The offset from the test clock's start to a few hours after the databases were created.
     later: TimeDelta,
     sqlite: Contents,
     postgres: Contents,
@@ -24,7 +24,7 @@ pub(super) struct Contents {
     owner: (&'static str, &'static str),
     requests: usize,
     events: usize,
-    /// A member to erase: a word that finds them, their name, and their name afterwards.
+    /// A member to erase: a search term, their name, and their name after erasure.
     erased: [&'static str; 3],
     /// Whether the release's export and policy file come from this database.
     is_demo: bool,
@@ -71,7 +71,7 @@ async fn opened(release: &Release) -> (Site, TestServer, Contents) {
     opened_with(release, "", &[]).await
 }
 
-/// The same with these flags, after `statements` ran on the release's own schema.
+/// Like [`open_release`], but runs `statements` before migrating and starts the server with `flags`.
 pub(super) async fn opened_with(release: &Release, statements: &str, flags: &[&str]) -> (Site, TestServer, Contents) {
     let database = Database::empty().await;
     let contents = match database.url.strip_prefix("sqlite://") {
@@ -110,14 +110,14 @@ fn on_sqlite(site: &Site) -> bool {
     site.state.config.database_url.starts_with("sqlite")
 }
 
-/// The answer to a `GET` that must succeed.
+/// Sends a `GET`, asserts that it succeeds, and returns the body.
 async fn get(browser: &TestServer, path: &str) -> Value {
     let answer = browser.get(&format!("/api/v1{path}")).await;
     assert_eq!(answer.status_code(), StatusCode::OK, "{path}: {}", answer.text());
     answer.json()
 }
 
-/// All items of a list, page by page.
+/// Fetches all pages of a list and returns their items.
 pub(super) async fn all(browser: &TestServer, path: &str) -> Vec<Value> {
     let (mut items, mut after) = (Vec::new(), None::<String>);
     loop {
@@ -192,7 +192,7 @@ async fn the_policy_file_of_each_release_changes_nothing() {
     }
 }
 
-/// What `countersign audit verify` says of an export that is intact.
+/// Runs `countersign audit verify`, asserts that the export is intact, and returns the output.
 fn verified(export: &str, key: &str, more: &[&str]) -> String {
     let (mut out, mut err) = (Vec::new(), Vec::new());
     let line = ["countersign", "audit", "verify", export, "--public-key", key];
@@ -243,7 +243,8 @@ async fn holds_what_was_signed(release: &Release) {
     assert!(!export.contains(&format!("member {name}")));
     let export = keep("export.jsonl", &export);
     let key = keep("key.pem", &browser.get("/api/v1/audit-events/key.pem").await.text());
-    // What was signed then, but for the export itself, which came after the database was left.
+    // Use the release's checkpoints, except the one for the export's own event, which came after the database was
+    // saved.
     let (old, later) = (release.text("export.jsonl"), format!("\"sequence\":{},", contents.events + 1));
     let signed = old.lines().filter(|line| line.starts_with("{\"checkpoint\"") && !line.contains(&later));
     let signed: Vec<_> = signed.collect();

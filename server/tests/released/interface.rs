@@ -1,4 +1,4 @@
-//! The REST interface: what a program sends is still understood, and what it reads is still there.
+//! Checks that the REST API is backward compatible with each release's OpenAPI document.
 
 use serde_json::Value;
 use server::rest::openapi::DOCUMENT;
@@ -6,19 +6,19 @@ use std::collections::BTreeSet;
 
 const RELEASED: [&str; 2] = [include_str!("1/openapi.json"), include_str!("2/openapi.json")];
 
-/// Who writes a value, and who reads it.
+/// The direction in which a value travels between a client and the server.
 #[derive(Clone, Copy, PartialEq)]
 enum Way {
-    /// Programs send it: whatever they sent must be taken.
+    /// Request data: everything that clients could send must still be accepted.
     Sent,
-    /// Programs read it: whatever they read must be there.
+    /// Response data: everything that clients could read must still be present.
     Read,
 }
 
-/// Compares the released interface with today's.
+/// Compares a released OpenAPI document with the current one.
 struct Comparison<'a> {
     released: &'a Value,
-    /// Pairs of schemas that are being compared or were, since schemas can hold themselves.
+    /// Schema pairs that were already visited. Needed because schemas can be recursive.
     known: BTreeSet<(String, String, bool)>,
     lost: Vec<String>,
 }
@@ -51,7 +51,7 @@ impl<'a> Comparison<'a> {
 
     fn types(&mut self, way: Way, at: &str, old: &Value, new: &Value) {
         let (before, now) = (words(&old["type"]), words(&new["type"]));
-        // A value that can be anything takes whatever was sent.
+        // A schema without a type accepts any value.
         let fits = if way == Way::Sent { now.is_empty() || before.is_subset(&now) } else { now.is_subset(&before) };
         if !fits && !before.is_empty() {
             self.says(at, &format!("was {before:?}, is {now:?}"));
@@ -81,7 +81,7 @@ impl<'a> Comparison<'a> {
         }
     }
 
-    /// One of several shapes must still be one of them.
+    /// Checks that a released `oneOf` variant still matches one of the current variants.
     fn variant(&mut self, way: Way, at: &str, variant: &Value, new: &Value) {
         let alone = [new.clone()];
         let candidates = new["oneOf"].as_array().map_or(&alone[..], Vec::as_slice);
@@ -135,7 +135,7 @@ impl<'a> Comparison<'a> {
     }
 }
 
-/// What a schema says, behind its reference.
+/// Follows a schema's `$ref`, if it has one.
 fn resolved<'a>(document: &'a Value, schema: &'a Value) -> &'a Value {
     match schema["$ref"].as_str() {
         Some(reference) => document.pointer(reference.trim_start_matches('#')).unwrap(),
@@ -143,7 +143,7 @@ fn resolved<'a>(document: &'a Value, schema: &'a Value) -> &'a Value {
     }
 }
 
-/// A word, or a list of them.
+/// Converts a JSON string or array to a set of strings.
 fn words(value: &Value) -> BTreeSet<String> {
     match value {
         Value::String(word) => BTreeSet::from([word.clone()]),

@@ -1,5 +1,5 @@
-//! What earlier releases promised still holds: their databases open whole, and programs written against them go on
-//! working. One folder a release, each with the files that it left (docs/compatibility.md).
+//! Backward compatibility: databases of earlier releases still open, and their clients keep working. Each release has a
+//! folder of fixtures (see docs/compatibility.md).
 
 mod accounts;
 mod data;

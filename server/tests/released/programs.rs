@@ -1,40 +1,39 @@
-//! The command lines of `countersign` and `server`: every command, flag and variable is still accepted, and no other one
-//! has to be given.
+//! Checks that `countersign` and `server` still accept every released command, flag and environment variable, and
+//! require no new ones.
 
 use std::collections::BTreeSet;
 use std::process::Command;
 
-/// The help of each command of a program: its arguments, and the text.
+/// Splits a help fixture into the arguments and help text of each command.
 fn commands(text: &str) -> Vec<(Vec<&str>, &str)> {
     let parts = text.strip_prefix("## ").unwrap().split("\n## ");
     let named = parts.map(|part| part.split_once('\n').unwrap());
     named.map(|(name, help)| (name.split_whitespace().skip(1).collect(), help)).collect()
 }
 
-/// The words that begin so.
 fn words<'a>(text: &'a str, start: &str) -> BTreeSet<&'a str> {
     let ends = |c: char| !(c.is_ascii_alphanumeric() || "-_".contains(c));
     text.match_indices(start).map(|(at, _)| text[at..].split(ends).next().unwrap()).collect()
 }
 
-/// The options at the beginning of a line, where help describes them.
+/// Returns the long options that the help text describes.
 fn options(help: &str) -> BTreeSet<&str> {
     let lines = help.lines().map(str::trim_start).filter(|line| line.starts_with('-'));
     lines.flat_map(|line| words(line.split("  ").next().unwrap(), "--")).filter(|word| word.len() > 2).collect()
 }
 
-/// What follows on `start`, up to one of `ends`, each time.
+/// Returns the text between each occurrence of `start` and the next character from `ends`.
 fn after<'a>(help: &'a str, start: &str, ends: &[char]) -> BTreeSet<&'a str> {
     help.match_indices(start).map(|(at, _)| help[at + start.len()..].split(ends).next().unwrap()).collect()
 }
 
-/// What a command takes: its options, their variables, the words for their values, and what they are when absent.
+/// Returns a command's options, environment variables, possible values and defaults.
 fn taken(help: &str) -> [BTreeSet<&str>; 4] {
     let variables = after(help, "[env: ", &['=', ']']);
     [options(help), variables, after(help, "\n          - ", &[':', '\n']), after(help, "[default: ", &[']'])]
 }
 
-/// What has to be given: the usage without what stands in brackets.
+/// Returns the required arguments: the parts of the usage line outside brackets.
 fn required(help: &str) -> Vec<&str> {
     let usage = help.lines().find(|line| line.starts_with("Usage:")).unwrap();
     let mut depth = 0;
@@ -71,7 +70,7 @@ fn the_command_takes_what_it_took() {
         let line = ["countersign"].iter().chain(arguments).chain(&["--help"]);
         assert_eq!(cli::run(line, &mut out, &mut err), 0, "{arguments:?}: {}", String::from_utf8_lossy(&err));
         let text = String::from_utf8(out).unwrap();
-        // Without its colours.
+        // Strip the ANSI color codes.
         let mut parts = text.split("\u{1b}[");
         let first = parts.next().unwrap().to_owned();
         first + &parts.map(|part| part.split_once('m').unwrap().1).collect::<String>()

@@ -1,4 +1,4 @@
-//! A client of the router.
+//! A test client for the REST API.
 
 use std::fmt;
 
@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 use crate::world::{Cast, PASSWORD, World, world_with_cast};
 
-/// The server with the cast of [`World`].
+/// A test server with the standard members and resources of [`World`].
 pub struct Api {
     pub world: World,
     pub cast: Cast,
@@ -23,17 +23,16 @@ pub struct Api {
     pub state: AppState,
 }
 
-/// Who sends a request.
+/// The credentials that an HTTP request is sent with.
 #[derive(Clone, Debug)]
 pub enum Who {
     Nobody,
-    /// Signed in, with this cookie.
+    /// A session cookie.
     Person(String),
-    /// With this API token.
+    /// An API token.
     Token(String),
 }
 
-/// What came back.
 pub struct Answer {
     pub status: u16,
     pub headers: HeaderMap,
@@ -44,7 +43,7 @@ pub async fn api() -> Api {
     api_with(|system| system).await
 }
 
-/// The same over a system that is changed beforehand.
+/// Like [`api`], but applies `change` to the system first.
 pub async fn api_with(change: impl FnOnce(System) -> System) -> Api {
     let (world, cast) = world_with_cast().await;
     let state = AppState::new(Cli::parse_from(["server"]).config, change(world.system.clone()));
@@ -52,7 +51,7 @@ pub async fn api_with(change: impl FnOnce(System) -> System) -> Api {
 }
 
 impl Api {
-    /// A member of the cast, or anybody else whose address is known, signed in.
+    /// Signs in with an email address. A bare name, such as `di`, means `di@example.com`.
     pub async fn person(&self, email: &str) -> Who {
         let email = if email.contains('@') { email.to_owned() } else { format!("{email}@example.com") };
         let answer = self.post(&Who::Nobody, "/session", json!({ "email": email, "password": PASSWORD })).await;
@@ -60,14 +59,14 @@ impl Api {
         Who::Person(answer.cookie().expect("a session cookie"))
     }
 
-    /// A new token of a member.
+    /// Issues an API token for a member.
     pub async fn token(&self, owner: &Caller, scopes: &[&str]) -> Who {
         let scopes = scopes.iter().map(|scope| (*scope).to_owned()).collect();
         let body = TokenBody { name: "pipeline".into(), scopes, expires_in_days: None };
         Who::Token(tokens::issue(&self.world.system, owner, body, None).await.unwrap().secret)
     }
 
-    /// The token of a pipeline that El runs.
+    /// Issues an API token for a pipeline that El owns.
     pub async fn pipeline(&self) -> Who {
         let role = json!({ "name": "pipelines", "permissions": ["tokens.manage"] });
         let di = self.person("di").await;
@@ -93,7 +92,7 @@ impl Api {
         self.send(who, Method::DELETE, path, None, &[]).await
     }
 
-    /// Sends anything; `path` is below `/api/v1`.
+    /// Sends an HTTP request. `path` is relative to `/api/v1`.
     pub async fn send(
         &self,
         who: &Who,
@@ -125,7 +124,7 @@ impl Api {
 }
 
 impl Answer {
-    /// The body, where the status is the expected one.
+    /// Asserts the status and returns the body.
     #[track_caller]
     pub fn expect(self, status: u16) -> Value {
         assert_eq!(self.status, status, "{:#}", self.body);
@@ -136,13 +135,13 @@ impl Answer {
         self.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
     }
 
-    /// The cookie that was set, as it is sent back.
+    /// Returns the `name=value` part of the `Set-Cookie` header.
     pub fn cookie(&self) -> Option<String> {
         let cookie = self.header(header::SET_COOKIE).split(';').next()?;
         (!cookie.is_empty()).then(|| cookie.to_owned())
     }
 
-    /// Status and body with their ids hidden, for a snapshot.
+    /// Returns the status and body with IDs redacted, for snapshot tests.
     pub fn told(&self) -> Value {
         let reason = StatusCode::from_u16(self.status).ok().and_then(|status| status.canonical_reason());
         json!({ "status": format!("{} {}", self.status, reason.unwrap_or_default()), "body": redacted(&self.body) })
@@ -155,7 +154,7 @@ impl fmt::Debug for Answer {
     }
 }
 
-/// A value with every id hidden, also within texts.
+/// Replaces every UUID in the value with `[id]`, including inside longer strings.
 pub fn redacted(value: &Value) -> Value {
     match value {
         Value::String(text) => Value::String(hidden(text)),
@@ -174,7 +173,7 @@ fn hidden(text: &str) -> String {
     text
 }
 
-/// The `id` of a body, or of a part of it.
+/// Returns the `id` field of a JSON object.
 #[track_caller]
 pub fn id(value: &Value) -> String {
     value["id"].as_str().unwrap_or_else(|| panic!("no id in {value:#}")).to_owned()

@@ -1,4 +1,4 @@
-//! The audit log: what narrows it, and what an export is as a file.
+//! Audit log filters and exports.
 
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Break-glass as clients see it.
+//! Break-glass sessions over REST.
 
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::api::{api, id};
 use crate::examples::light;
 
-/// A session of deployments everywhere.
+/// Returns the body that starts a session for deployments in the whole organization.
 fn session() -> Value {
     json!({
         "reason": "The disk is full", "actions": ["release.deploy"], "scope": { "organization": true },
@@ -14,7 +14,7 @@ fn session() -> Value {
     })
 }
 
-/// What a step bypassed: policies with their versions, and freezes.
+/// Summarizes a bypass step: its name, the bypassed policies with their versions, and the freezes.
 fn what(step: &Value) -> Value {
     let policies = step["policies"].as_array().unwrap().iter();
     let policies: Vec<String> =

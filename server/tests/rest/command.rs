@@ -1,4 +1,4 @@
-//! The command `countersign`, run in process against a real listener.
+//! Helpers that run the `countersign` CLI in-process against a listening server.
 
 use std::net::SocketAddr;
 
@@ -9,7 +9,7 @@ use tokio::task::{JoinHandle, spawn_blocking};
 
 use crate::api::Api;
 
-/// What a command left behind, without its colours.
+/// The exit status and output of a CLI run, without ANSI colors.
 pub struct Done {
     pub status: u8,
     pub out: String,
@@ -17,7 +17,7 @@ pub struct Done {
 }
 
 impl Done {
-    /// Its standard output, where it ended with this status.
+    /// Asserts the exit status and returns standard output.
     #[track_caller]
     pub fn expect(self, status: u8) -> String {
         assert_eq!(self.status, status, "{}\n{}", self.out, self.err);
@@ -30,7 +30,7 @@ impl Done {
     }
 }
 
-/// Lets the server listen on a port of this machine; gives its address.
+/// Serves the API on a loopback port and returns its URL.
 pub async fn listen(api: &Api) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
@@ -39,9 +39,9 @@ pub async fn listen(api: &Api) -> String {
     url
 }
 
-/// Starts the command for a server, on behalf of a token.
+/// Starts the CLI with this server URL and API token.
 pub fn countersign(url: &str, token: &str, args: &[&str]) -> JoinHandle<Done> {
-    // Whatever stands behind `--` is somebody else's.
+    // Arguments after `--` belong to the wrapped command.
     let own = args.iter().position(|arg| *arg == "--").unwrap_or(args.len());
     let server = ["--url", url, "--token", token];
     let all = ["countersign"].iter().chain(&args[..own]).chain(&server).chain(&args[own..]);
@@ -53,7 +53,6 @@ pub fn countersign(url: &str, token: &str, args: &[&str]) -> JoinHandle<Done> {
     })
 }
 
-/// A text without its colours.
 fn plain(bytes: Vec<u8>) -> String {
     let text = String::from_utf8(bytes).unwrap();
     let mut parts = text.split('\u{1b}');

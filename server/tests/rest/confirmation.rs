@@ -1,4 +1,4 @@
-//! Changes that make policies or requests impossible, over REST.
+//! REST confirmation of changes that would make policies or pending requests impossible to satisfy.
 
 use axum::http::Method;
 use serde_json::json;

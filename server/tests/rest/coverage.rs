@@ -1,5 +1,5 @@
-//! Walks every operation of the document: nobody, somebody without the permission, somebody of another
-//! organization, and somebody who mistypes a field each get the answer they must.
+//! Calls every operation in the OpenAPI document without authentication, without permission, from another organization,
+//! and with an unknown field.
 
 use axum::http::Method;
 use governance::wire::directory::{InvitationBody, TokenBody};
@@ -13,11 +13,11 @@ use crate::api::{Answer, Api, Who, api, id};
 use crate::description::operations;
 use crate::examples::{deployment, light};
 
-/// One thing of each kind in an organization.
+/// The ID of one resource of each kind in an organization, keyed by the first path segment.
 struct Things(Vec<(&'static str, String)>);
 
 impl Things {
-    /// Everything that an owner's organization can have.
+    /// Creates one resource of each kind in the owner's organization.
     async fn of(api: &Api, caller: &Caller, owner: &Who) -> Self {
         let system = &api.world.system;
         let invitation =
@@ -46,7 +46,7 @@ impl Things {
         let account = id(&api.post(owner, "/service-accounts", account).await.expect(201));
         let executor = json!({ "cluster": "ap-1", "url": "https://deploy.example.com/" });
         let executor = id(&api.post(owner, "/executors", executor).await.expect(201)["executor"]);
-        // Keys are chosen, so that two organizations can have the same.
+        // Clients choose action keys, so two organizations could share one. A random key avoids that.
         let action = format!("shop.{}", Uuid::now_v7().simple());
         api.post(owner, "/actions", json!({ "key": action })).await.expect(201);
         let email = format!("delegate-{}@example.com", Uuid::now_v7().simple());
@@ -78,7 +78,7 @@ impl Things {
         ])
     }
 
-    /// A path with the id of the thing that it is about.
+    /// Fills a path's placeholders with the ID of the matching resource.
     fn address(&self, path: &str) -> String {
         let path = &path.replace("{version}", "1");
         let noun = path.trim_start_matches('/').split('/').next().unwrap();
@@ -89,7 +89,7 @@ impl Things {
     }
 }
 
-/// A body that the operation would take. A new operation with a body needs one here.
+/// Returns a valid body for the operation. Every new operation with a body needs an entry here.
 fn example(method: &str, path: &str) -> Option<Value> {
     Some(match (method, path) {
         ("POST", "/requests") => deployment(),
@@ -159,7 +159,7 @@ fn example(method: &str, path: &str) -> Option<Value> {
     })
 }
 
-/// Lets a job of the service account log in. Returns the stored id of its repository's owner.
+/// Signs in a job of the service account. Returns the ID of the record stored for its repository's owner.
 async fn code_host_id(api: &Api, caller: &Caller, owner: &Who, account: &str) -> String {
     let (system, repository) = (&api.world.system, format!("{}/shop", caller.organization));
     let pipeline = json!({ "host": "github", "repository": repository });
@@ -175,7 +175,7 @@ fn webhook() -> Value {
     json!({ "name": "CI", "url": "https://hooks.example.com/countersign", "events": ["request.*"] })
 }
 
-/// A break-glass session for the whole organization.
+/// Returns the body that starts a break-glass session for the whole organization.
 fn session_of_shop() -> Value {
     json!({
         "reason": "The disk is full", "actions": ["release.deploy"], "scope": { "organization": true },
@@ -183,7 +183,7 @@ fn session_of_shop() -> Value {
     })
 }
 
-/// A session of the owner that somebody else reviewed; gives its id and that of the follow-up.
+/// Creates a session of the owner and has an auditor review it. Returns the session and follow-up IDs.
 async fn reviewed_session(api: &Api, caller: &Caller, owner: &Who) -> (String, String) {
     let session = api.post(owner, "/break-glass-sessions", session_of_shop()).await.expect(201);
     let session = session["session"]["id"].as_str().unwrap().to_owned();
@@ -200,7 +200,6 @@ async fn reviewed_session(api: &Api, caller: &Caller, owner: &Who) -> (String, S
     (session, follow_up)
 }
 
-/// A deployment to be tried.
 fn deployment_of_shop() -> Value {
     json!({ "action": "release.deploy", "target": { "project": "shop", "environment": "production" } })
 }
@@ -284,7 +283,7 @@ async fn nothing_of_another_organization_can_be_found() {
         let answer = send(&api, &di, &method, &path, &theirs.address(&path)).await;
         assert_eq!(answer.status, 404, "{method} {path}: {answer:?}");
     }
-    // Nor can it be named in a body.
+    // A body can't refer to the other organization's resources either.
     let policy = theirs.address("/approval-policies/{id}");
     let body = json!({ "policy": policy.rsplit('/').next(), "organization": true });
     assert_eq!(api.post(&di, "/policy-bindings", body).await.expect(422)["errors"][0]["field"], "policy");
@@ -292,7 +291,7 @@ async fn nothing_of_another_organization_can_be_found() {
     let mut body = deployment();
     body["target"]["project"] = json!(project.rsplit('/').next());
     assert_eq!(api.post(&di, "/requests", body).await.expect(422)["errors"][0]["field"], "target.project");
-    // And nothing of it stands in a list.
+    // No list includes the other organization's resources.
     for (_, path, _) in operations().into_iter().filter(|(method, path, _)| method == "GET" && !path.contains('{')) {
         let answer = api.get(&di, &path).await.expect(200).to_string();
         for (kind, id) in &theirs.0 {

@@ -1,4 +1,4 @@
-//! Approving for someone who is away, over HTTP.
+//! Delegations over REST: approving on behalf of a member who is away.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,4 @@
-//! The OpenAPI document and the page made of it.
+//! The OpenAPI document and the API reference page generated from it.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use server::rest::openapi::DOCUMENT;
 
 use crate::api::{Who, api};
 
-/// Every operation: method, path, description.
+/// Returns the method, path and OpenAPI object of every operation.
 pub fn operations() -> Vec<(String, String, &'static Value)> {
     let paths = DOCUMENT["paths"].as_object().unwrap().iter();
     let all = paths.flat_map(|(path, item)| {
@@ -103,13 +103,13 @@ async fn the_page_names_every_operation_and_problem_and_needs_no_other_host() {
     for link in html.split("href=\"#").skip(1).map(|rest| rest.split('"').next().unwrap()) {
         assert!(html.contains(&format!("id=\"{link}\"")), "#{link} leads nowhere");
     }
-    // Examples of addresses are text.
+    // Example URLs are plain text, so no attribute points to another host.
     for attribute in ["src=\"http", "href=\"http", "url(http", " style="] {
         assert!(!html.contains(attribute), "{attribute}");
     }
     assert!(html.contains(concat!("Version ", env!("CARGO_PKG_VERSION"), ".")), "{html}");
     assert!(html.contains("An API token can send 600 requests a minute"), "{html}");
-    // The box that narrows the page is shown by its script alone, which stands in a file of ours.
+    // The search box stays hidden until the page's only script, served from this host, reveals it.
     let scripts: Vec<_> = html.split("<script").skip(1).collect();
     assert!(scripts.len() == 1 && scripts[0].starts_with(r#" type="module" src="/api/docs.js"></script>"#), "{html}");
     assert!(html.contains(r#"role="search" hidden"#), "{html}");

@@ -1,4 +1,4 @@
-//! Problems: the four errors of docs/rules.md, section 13, and everything that can be wrong with a request.
+//! Problem responses: the four errors in section 13 of docs/rules.md, and malformed HTTP requests.
 
 use axum::body::Body;
 use axum::http::{Method, Request, header};

@@ -1,10 +1,10 @@
-//! What the other tests send.
+//! Sample bodies and setup helpers shared by the REST tests.
 
 use serde_json::{Value, json};
 
 use crate::api::{Api, Who, id};
 
-/// A gate for production: two approvals from two teams, one of SRE, one of a tech-lead.
+/// Returns a policy that requires two approvals from two teams, including one from SRE and one from a tech-lead.
 pub fn gate() -> Value {
     json!({
         "name": "Production Deploy Gate",
@@ -20,12 +20,12 @@ pub fn gate() -> Value {
     })
 }
 
-/// One approval of anybody who may review, for deployments.
+/// Returns a policy that requires one approval of deployments, from any reviewer.
 pub fn light(name: &str) -> Value {
     json!({ "name": name, "scope": "environment", "actions": ["release.deploy"], "quorum": { "minApprovals": 1 } })
 }
 
-/// A deployment to production.
+/// Returns the body of a request to deploy to production.
 pub fn deployment() -> Value {
     json!({
         "action": "release.deploy",
@@ -36,7 +36,7 @@ pub fn deployment() -> Value {
 }
 
 impl Api {
-    /// Creates a policy and binds it to production; gives its id.
+    /// Creates a policy, binds it to production, and returns its ID.
     pub async fn bound(&self, owner: &Who, policy: Value) -> String {
         let policy = id(&self.post(owner, "/approval-policies", policy).await.expect(201));
         let binding = json!({ "policy": policy, "environment": "api/production" });
@@ -44,7 +44,7 @@ impl Api {
         policy
     }
 
-    /// Opens a deployment to production; gives the request.
+    /// Opens a request to deploy to production, and returns it.
     pub async fn deploy(&self, who: &Who) -> Value {
         self.post(who, "/requests", deployment()).await.expect(201)
     }

@@ -1,5 +1,5 @@
-//! `countersign run` and `countersign request wait` on a real server, for requests whose time comes while they wait. The
-//! shortest time that a request can be given is an hour, so the server's clock is moved.
+//! `countersign run` and `countersign request wait` with requests that expire during the wait. The shortest expiry is
+//! an hour, so the tests advance the server's clock.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use crate::api::{Api, Who, api, id};
 use crate::command::{Done, countersign, listen};
 use crate::examples::light;
 
-/// A server that listens, where one approval is needed for deployments to production, and a pipeline with its folder.
+/// A listening server that requires one approval for production deployments, with a pipeline's token and folder.
 struct Shell {
     api: Api,
     url: String,
@@ -32,7 +32,7 @@ impl Shell {
         Self { url: listen(&api).await, api, token, folder: TempDir::new().unwrap() }
     }
 
-    /// Starts `countersign run` for a deployment to production, with a COMMAND that leaves a file.
+    /// Starts `countersign run` for a production deployment, with a command that creates the marker file.
     fn run(&self, options: &[&str]) -> JoinHandle<Done> {
         let ran = self.ran().display().to_string();
         let ask = ["run", "--action", "release.deploy", "--project", "api", "--environment", "production"];
@@ -49,12 +49,12 @@ impl Shell {
         countersign(&self.url, &self.token, &args)
     }
 
-    /// What is there once COMMAND ran.
+    /// Returns the path of the file that exists once the wrapped command has run.
     fn ran(&self) -> PathBuf {
         self.folder.path().join("ran")
     }
 
-    /// The deployment, once it was opened, as the pipeline sees it. Binding the policy was a request, too.
+    /// Waits for the deploy request and returns it as the pipeline sees it. Skips the request that bound the policy.
     async fn request(&self) -> Value {
         let pipeline = Who::Token(self.token.clone());
         for _ in 0..200 {
@@ -72,16 +72,17 @@ impl Shell {
         self.api.world.clock.advance(time);
     }
 
-    /// What the server's worker does every few seconds; gives how many requests it changed.
+    /// Runs the worker's periodic upkeep once. Returns the number of changed requests.
     async fn upkeep(&self) -> usize {
         upkeep::run(&self.api.world.system).await.unwrap()
     }
 }
 
-/// How long a request waits for approval, and for a claim, where nothing else is set.
+/// The default time that a request waits for approval.
 const TO_DECIDE: TimeDelta = TimeDelta::days(7);
+/// The default time that an approved request waits for a claim.
 const TO_CLAIM: TimeDelta = TimeDelta::hours(24);
-/// After how long a wait fails that should have ended.
+/// The CLI's `--timeout`, so that a wait that should have ended fails instead of hanging.
 const LONGEST: &str = "60s";
 const MINUTE: TimeDelta = TimeDelta::minutes(1);
 
@@ -92,14 +93,14 @@ async fn who_runs_a_command_hears_that_the_request_expired_and_the_command_is_no
     let run = shell.run(&options);
     assert_eq!(shell.request().await["state"], "pending");
     shell.pass(TO_DECIDE - MINUTE);
-    // Longer than the server takes to look at the clock again.
+    // Sleep longer than the interval at which the server rechecks the clock.
     sleep(Duration::from_millis(1500)).await;
     assert!(!run.is_finished(), "its time has not come");
     shell.pass(MINUTE);
     let done = run.await.unwrap();
     assert!(done.err.contains("countersign: #2 expired\n"), "{}", done.err);
     assert_eq!((done.expect(11).as_str(), shell.ran().exists()), ("", false));
-    // Nobody waited for the worker; what it records says the same.
+    // The CLI saw the expiry before the worker ran. The worker then records the same state.
     assert_eq!(shell.upkeep().await, 1);
     assert_eq!(shell.request().await["state"], "expired");
     let again = shell.run(&options).await.unwrap();

@@ -1,4 +1,4 @@
-//! Second factors as clients see them: logging in, and approvals that are confirmed.
+//! Second factors over REST: login, and step-up confirmation of approvals.
 
 use axum::http::Method;
 use chrono::TimeDelta;
@@ -12,7 +12,7 @@ use crate::world::codes::code;
 use crate::world::{PASSWORD, password};
 
 impl Api {
-    /// Adds an authenticator app to Ana; gives its secret.
+    /// Adds an authenticator app to Ana's login and returns its secret.
     async fn app_of_ana(&self) -> String {
         let system = &self.world.system;
         let here = std::net::Ipv4Addr::LOCALHOST.into();
@@ -24,7 +24,7 @@ impl Api {
         app.secret
     }
 
-    /// The next code of an app.
+    /// Advances the clock by one TOTP step and returns the app's new code.
     fn next_code(&self, secret: &str) -> String {
         self.world.clock.advance(TimeDelta::seconds(30));
         code(secret, self.world.system.now())

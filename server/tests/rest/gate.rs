@@ -1,4 +1,4 @@
-//! The gate for pollers.
+//! The `/requests/{id}/gate` endpoint, which tools poll to learn whether they can proceed.
 
 use axum::http::Method;
 use serde_json::json;

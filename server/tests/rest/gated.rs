@@ -1,11 +1,11 @@
-//! Changes that pass the gate: at once, or when they are approved.
+//! Changes that policies can protect. They apply immediately, or after approval.
 
 use axum::http::header;
 use serde_json::json;
 
 use crate::api::{api, id};
 
-/// Gates every change of production.
+/// Returns a project policy that requires Ana's approval for policy changes, freezes and project deletion.
 fn guard() -> serde_json::Value {
     json!({
         "name": "Guard",
@@ -60,7 +60,7 @@ async fn what_is_gated_waits_as_a_request_and_is_carried_out_when_approved() {
     api.post(&di, &format!("/environments/{}/freeze", api.cast.production), json!({})).await.expect(202);
     api.delete(&di, &format!("/projects/{}", api.cast.api)).await.expect(202);
 
-    // The guard itself hangs at the project, and gates production all the same.
+    // The guard policy is bound to the project, but affects production, so changing it needs approval too.
     let path = format!("/policy-bindings/{guard}");
     api.patch(&di, &path, json!({ "mode": "observe" })).await.expect(202);
     api.delete(&di, &path).await.expect(202);

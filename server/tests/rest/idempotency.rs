@@ -1,4 +1,4 @@
-//! `Idempotency-Key`.
+//! Safe retries with the `Idempotency-Key` header.
 
 use axum::http::{HeaderName, Method};
 use futures::future::join_all;
@@ -33,7 +33,7 @@ async fn a_key_that_was_used_for_something_else_is_refused() {
     other["reason"] = json!("Something else");
     let refused = with_key(&api, &el, "/requests", other.clone(), "run-7").await.expect(409);
     assert_eq!(refused["detail"], "this Idempotency-Key was used for a different request");
-    // Another member's keys are their own.
+    // Keys are scoped to the member.
     with_key(&api, &di, "/requests", other, "run-7").await.expect(201);
     with_key(&api, &di, "/teams", json!({ "name": "new" }), "run-7").await.expect(409);
 }

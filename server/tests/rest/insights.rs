@@ -1,4 +1,4 @@
-//! Insights: the requests behind a figure.
+//! Listing the requests that a statistic in Insights counts.
 
 use chrono::TimeDelta;
 use serde_json::json;

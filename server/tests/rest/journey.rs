@@ -1,4 +1,4 @@
-//! One request from its opening to its result, as bodies.
+//! Response snapshots for the whole life of one request, from opening to result.
 
 use axum::http::header;
 use insta::assert_json_snapshot;
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::api::{Answer, api, id, redacted};
 use crate::examples::{deployment, gate};
 
-/// How far the policies of a request are.
+/// Summarizes a request's state and the approval progress of each policy.
 fn progress(request: &Value) -> Value {
     let policies = request["policies"].as_array().unwrap().iter();
     let policies = policies.map(|policy| {
@@ -158,7 +158,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
     "#);
     let path = format!("/requests/{request}");
 
-    // Who asked may not approve, neither in person nor through the token.
+    // The requester can't approve, either in person or through the token.
     assert_json_snapshot!(api.get(&el, &path).await.expect(200)["canApprove"], @r#"
     {
       "eligible": false,
@@ -300,7 +300,7 @@ async fn a_deployment_is_opened_gated_approved_twice_claimed_once_and_told_of() 
     "#);
 }
 
-/// The events, oldest first, each in one line.
+/// Formats each event as one line, oldest first.
 fn timeline(answer: &Answer) -> Vec<String> {
     let events = answer.body["items"].as_array().unwrap().iter().rev();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();

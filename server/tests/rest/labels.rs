@@ -1,4 +1,4 @@
-//! Labels of environments and clusters, and policies that ask for them.
+//! Labels of environments and clusters, and policy conditions that match them.
 
 use axum::http::Method;
 use serde_json::{Value, json};

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::api::{Api, Who, api, id};
 use crate::examples::{deployment, gate, light};
 
-/// Every page of a list, as the named field of its items.
+/// Fetches every page of a list, and returns `field` of each item, grouped by page.
 async fn pages(api: &Api, who: &Who, path: &str, field: &str) -> Vec<Vec<Value>> {
     let mut pages = Vec::new();
     let mut next = String::new();
@@ -85,7 +85,7 @@ async fn filters_find_what_they_say() {
     policy["conditions"] = json!({ "environments": ["production"] });
     let policy = id(&api.post(&di, "/approval-policies", policy).await.expect(201));
     api.post(&di, "/policy-bindings", json!({ "policy": policy, "project": "api" })).await.expect(201);
-    // The binding was a request, too: it changes what gates production.
+    // Creating the binding opened a request too, because it changes the policies of production.
     let bound = api.get(&di, "/requests").await.expect(200)["items"][0].clone();
     let pending = api.deploy(&el).await;
     let mut staging = deployment();

@@ -1,5 +1,5 @@
-//! The REST interface as its clients see it: status and body, through the router in process, on SQLite
-//! or, where `TEST_DATABASE_URL` is set, on PostgreSQL.
+//! REST API tests, which check status and body through the in-process router. They run on SQLite, or on PostgreSQL if
+//! `TEST_DATABASE_URL` is set.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 

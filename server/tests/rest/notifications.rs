@@ -1,4 +1,4 @@
-//! What one is told, over HTTP.
+//! Notifications and notification preferences over REST.
 
 use axum::http::{Method, header};
 use insta::assert_json_snapshot;

@@ -1,4 +1,4 @@
-//! Actions that an organization defines itself, over REST and on the command line.
+//! Custom actions that an organization defines, over REST and in the CLI.
 
 use axum::http::{Method, header};
 use insta::assert_json_snapshot;
@@ -160,7 +160,7 @@ async fn the_command_line_defines_protects_lists_and_requests_own_actions() {
     let opened = run(&[&ask[..], &["terraform.apply", "--output", "json"]].concat()).await.json(0);
     assert_eq!((&opened["action"], &opened["gate"]), (&json!("terraform.apply"), &json!("pending")));
 
-    // A file that names no actions any more archives them, once that is wanted.
+    // Actions that the file no longer lists are archived, but only with `--prune`.
     let without = FILE.replace("actions: [terraform.apply]", "actions: [release.deploy]");
     let without =
         without.replace("actions:\n- key: terraform.apply\n  verb: Apply Terraform plan to\n", "actions: []\n");

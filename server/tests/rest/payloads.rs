@@ -1,4 +1,4 @@
-//! What a request would change, and the request with a number.
+//! Request payloads over REST, and finding a request by its number.
 
 use axum::http::header;
 use governance::wire::requests::PAYLOAD_MOST;
@@ -50,7 +50,7 @@ async fn a_request_is_found_by_its_number_alone() {
     }
 }
 
-/// Opens a deployment with a body as some program wrote it.
+/// Opens a deploy request with raw JSON as its payload. The body starts with a byte order mark.
 async fn sent(api: &Api, who: &Who, payload: &str) -> (u16, Value) {
     let Who::Person(cookie) = who else { unreachable!() };
     let body = format!(
@@ -86,7 +86,7 @@ async fn every_digit_of_a_number_is_approved_shown_and_claimed() {
 async fn the_largest_payload_fits_where_a_program_escapes_its_letters() {
     let api = api().await;
     let el = api.person("el").await;
-    // Two bytes each, which Python's `json.dumps` writes as six.
+    // Each character is two bytes, which Python's `json.dumps` escapes to six.
     let text = r"\u00e9".repeat(PAYLOAD_MOST / 2);
     assert_eq!(sent(&api, &el, &format!(r#"{{"text":"{text}"}}"#)).await.0, 201);
 }

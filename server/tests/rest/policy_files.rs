@@ -1,4 +1,4 @@
-//! `countersign policy list|export|plan|apply` on a real server: what its command line does, over HTTP.
+//! `countersign policy list|export|plan|apply` against a real server.
 
 use std::fs;
 
@@ -10,7 +10,7 @@ use crate::api::{Api, Who, api, id};
 use crate::command::{Done, countersign, listen};
 use crate::examples::{gate, light};
 
-/// A server that listens, and a folder for files.
+/// A listening server, and a folder for policy files.
 struct Shell {
     api: Api,
     url: String,
@@ -24,7 +24,7 @@ impl Shell {
         Self { api, url, folder: TempDir::new().unwrap() }
     }
 
-    /// A token with which policies can be managed.
+    /// Issues an API token that can manage policies.
     async fn token(&self, owner: &service::Caller) -> String {
         match self.api.token(owner, &["policies.manage", "requests.read", "requests.open"]).await {
             Who::Token(token) => token,
@@ -32,7 +32,7 @@ impl Shell {
         }
     }
 
-    /// A file of the folder, with its path.
+    /// Writes a file to the folder and returns its path.
     fn file(&self, name: &str, text: &str) -> String {
         let path = self.folder.path().join(name);
         fs::write(&path, text).unwrap();
@@ -45,14 +45,14 @@ impl Shell {
         countersign(&self.url, token, &args).await.unwrap()
     }
 
-    /// Checks that a file says what the organization says.
+    /// Asserts that the file matches the organization's policies.
     async fn nothing_to_plan(&self, token: &str, file: &str) {
         let told = self.policy(token, &["plan", file, "--exit-code"]).await.expect(0);
         assert!(told.contains("No changes"), "{told}");
     }
 }
 
-/// Three policies at three levels, one of them with everything that can be named.
+/// Creates and binds three policies at three scopes. One of them uses every kind of reference.
 async fn policies(api: &Api) {
     let di = api.person("di").await;
     let mut named = gate();
@@ -81,7 +81,7 @@ async fn an_export_applied_to_an_empty_organization_leaves_nothing_to_plan() {
     let shell = Shell::new().await;
     let Shell { api, .. } = &shell;
     policies(api).await;
-    // Another organization with the same people and resources, and no policy.
+    // Set up another organization with the same people and resources, but no policies.
     let (world, zoe) = (&api.world, api.world.other_owner().await);
     let zoes = api.person("zoe@other.example").await;
     api.post(&zoes, "/org-roles", json!({ "name": "tech-lead", "permissions": [] })).await.expect(201);
@@ -203,7 +203,7 @@ async fn what_the_server_does_not_know_is_told_at_its_line() {
     }
 }
 
-/// Gates changes of what gates the environments of the project.
+/// Requires approval for policy changes in the project's environments.
 async fn guard(api: &Api) {
     let di = api.person("di").await;
     let guard = json!({ "name": "Guard", "scope": "project", "actions": ["environment.policy_update"],

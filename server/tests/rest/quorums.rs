@@ -1,4 +1,4 @@
-//! What a process remembers about quorums follows every change of people.
+//! Cached quorum results stay correct when members, teams or delegations change.
 
 use serde_json::{Value, json};
 use service::requests::{counts, upkeep};
@@ -24,7 +24,7 @@ async fn a_replaced_request_that_reached_its_quorum_is_approved_when_the_newer_o
     api.patch(&di, &format!("/members/{}", api.cast.cy.member), json!({ "teams": ["SRE"] })).await.expect(200);
     assert_eq!(upkeep::run(system).await.unwrap(), 0);
 
-    // No event tells of the older one.
+    // The cancellation records no event about the older request.
     api.post(&el, &format!("/requests/{newer}/cancellation"), json!({})).await.expect(200);
     assert_eq!(upkeep::run(system).await.unwrap(), 1);
     assert_eq!(api.get(&el, &format!("/requests/{older}")).await.expect(200)["state"], "approved");

@@ -1,4 +1,4 @@
-//! Whom a policy tells of requests that wait long, over HTTP.
+//! A policy's reminder and escalation settings over REST.
 
 use serde_json::{Value, json};
 

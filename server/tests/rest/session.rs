@@ -1,4 +1,4 @@
-//! Signing in, invitations, and who one is.
+//! Sessions, invitations, password links and API tokens over REST.
 
 use axum::http::{Method, header};
 use insta::assert_json_snapshot;
@@ -81,7 +81,7 @@ async fn a_post_with_a_cookie_from_another_site_is_refused() {
     let foreign = [(header::HeaderName::from_static("sec-fetch-site"), "cross-site")];
     let refused = api.send(&di, Method::POST, "/teams", body.clone(), &foreign).await.expect(403);
     assert_eq!(refused["type"], "/api/docs#problem-cross-site");
-    // A token is never sent by a browser of itself.
+    // Browsers never attach a bearer token automatically, so it needs no CSRF check.
     let token = api.token(&api.cast.di, &["directory.manage"]).await;
     api.send(&token, Method::POST, "/teams", body, &foreign).await.expect(201);
 }

@@ -1,4 +1,4 @@
-//! Simulations and replays: what would happen, and what would have happened.
+//! Simulations of hypothetical requests, and replays of past requests against a policy.
 
 use chrono::TimeDelta;
 use serde_json::{Value, json};
@@ -232,7 +232,7 @@ async fn a_replay_tells_what_a_version_would_have_changed() {
     api.approve(&bo, &gated).await;
     let replay = format!("/approval-policies/{policy}/replay");
 
-    // The version in force: only what was opened before it was bound is new.
+    // With the current version, only the request opened before the binding newly requires approval.
     let answer = api.post(&di, &replay, json!({})).await.expect(200);
     assert_eq!((&answer["requests"], &answer["gatedThen"], &answer["gatedNow"]), (&json!(3), &json!(1), &json!(2)));
     assert_eq!(answer["differences"][0]["difference"], "newlyGated");

@@ -1,4 +1,4 @@
-//! How often a call asks the database: what it costs, whatever the machine.
+//! Limits on the number of SQL statements per call, a cost that doesn't depend on the machine.
 
 use crate::api::{Who, api, id};
 use crate::examples::light;
@@ -12,7 +12,7 @@ async fn calls_ask_the_database_little() {
     let reader = api.token(&api.cast.di, &["requests.read"]).await;
     let store = &api.world.system.store;
     let cost = async |path: &str| {
-        // What is kept in memory is there after the first call.
+        // The first call warms the caches.
         api.get(&reader, path).await;
         let before = store.statements();
         api.get(&reader, path).await.expect(200);
@@ -38,7 +38,7 @@ async fn the_inbox_asks_the_database_little_right_after_a_change() {
     let (di, el, ana) = (api.person("di").await, api.person("el").await, api.person("ana").await);
     api.bound(&di, light("Light")).await;
     let store = &api.world.system.store;
-    // The first request waits for a policy that no other one waits for. An admin has alerts, too.
+    // Covers the first request under a policy, and an admin, whose inbox also loads alerts.
     for (name, who) in [("Ana", &ana), ("Di", &di), ("Ana again", &ana)] {
         let Who::Person(cookie) = who else { panic!("{name} is a person") };
         api.server.get("/approvals").add_header("cookie", cookie).await.assert_status_ok();

@@ -1,4 +1,4 @@
-//! Bodies and parameters are read strictly, so that a typing error never weakens a policy.
+//! Bodies and parameters are parsed strictly, so that a typo never weakens a policy.
 
 use insta::assert_json_snapshot;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Newer requests that ask for the same, and nudges.
+//! Requests that newer ones supersede, and nudges.
 
 use axum::http::header;
 use chrono::TimeDelta;

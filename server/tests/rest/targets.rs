@@ -1,4 +1,4 @@
-//! A target stays under its policies, however it's written or changed.
+//! Policies keep applying to a target, regardless of how the target is named or edited.
 
 use axum::http::Method;
 use governance::policy_file::PolicyFile;

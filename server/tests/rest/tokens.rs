@@ -1,4 +1,4 @@
-//! API tokens at the door.
+//! Rate limits and rotation of API tokens.
 
 use std::num::NonZeroU32;
 
@@ -20,7 +20,7 @@ async fn a_token_that_sends_too_much_is_answered_429_until_it_has_waited() {
     assert_eq!((refused.status, &refused.headers[RETRY_AFTER]), (429, &HeaderValue::from_static("30")));
     assert_eq!(refused.body["type"], "/api/docs#problem-rate-limited");
     assert_eq!(refused.body["detail"], "this token sent too many requests. Try again in 30 seconds");
-    // A person of the same name is not held up by it.
+    // The limit doesn't affect the browser session of the token's owner.
     api.get(&api.person("di").await, "/requests").await.expect(200);
     api.world.clock.advance(TimeDelta::seconds(30));
     api.get(&token, "/requests").await.expect(200);

@@ -1,4 +1,4 @@
-//! The long poll.
+//! Long polling for a request's state with the `wait` parameter.
 
 use std::time::Duration;
 
@@ -46,7 +46,7 @@ async fn nobody_is_held_when_the_process_is_about_to_end() {
         sleep(Duration::from_millis(100)).await;
         api.state.closing.cancel();
     });
-    assert_eq!(waited.expect("the poll is let go").expect(200)["state"], "pending");
+    assert_eq!(waited.expect("the poll didn't return on shutdown").expect(200)["state"], "pending");
 }
 
 #[tokio::test]
@@ -59,7 +59,7 @@ async fn nobody_waits_for_a_request_that_has_ended() {
     api.post(&el, &format!("/requests/{request}/cancellation"), comment).await.expect(200);
     let path = format!("/requests/{request}?wait=30");
     let waited = timeout(Duration::from_secs(5), api.get(&el, &path)).await;
-    let shown = waited.expect("it is not held").expect(200);
+    let shown = waited.expect("the poll didn't return immediately").expect(200);
     let told = (&shown["state"], &shown["cancellation"]["by"]["name"], &shown["cancellation"]["comment"]);
     assert_eq!(told, (&json!("cancelled"), &json!("El"), &json!("Wrong branch")));
 }
@@ -73,7 +73,7 @@ async fn what_changed_between_two_calls_is_not_waited_for() {
     api.approve(&ana, &request).await;
     let path = format!("/requests/{request}?wait=30&while=pending");
     let waited = timeout(Duration::from_secs(5), api.get(&el, &path)).await;
-    assert_eq!(waited.expect("it is not held").expect(200)["state"], "approved");
+    assert_eq!(waited.expect("the poll didn't return immediately").expect(200)["state"], "approved");
     api.get(&el, &format!("/requests/{request}?wait=1&while=waiting")).await.expect(422);
 }
 
@@ -87,7 +87,8 @@ async fn waiting_pipelines_do_not_each_read_the_database() {
     let store = &api.world.system.store;
     let polls = futures::future::join_all((0..POLLS).map(|_| api.get(&pipeline, &path)));
     let (answers, statements) = tokio::join!(polls, async {
-        // Each poll reads its request when it starts, and when the watcher does. So only a later period is quiet.
+        // Each poll reads its request when the poll starts and when the watcher starts, so only a later period is
+        // quiet.
         let mut statements = u64::MAX;
         for _ in 0..10 {
             let before = store.statements();
@@ -117,11 +118,11 @@ async fn a_revoked_token_and_a_deadline_end_a_wait() {
         sleep(Duration::from_millis(200)).await;
         assert!(api.delete(&el, &token).await.status < 300);
     });
-    waited.expect("the wait ends").expect(401);
+    waited.expect("the poll didn't return in time").expect(401);
 
     let (waited, ()) = tokio::join!(timeout(Duration::from_secs(20), api.get(&el, &path)), async {
         sleep(Duration::from_millis(200)).await;
         api.world.clock.advance(chrono::TimeDelta::days(7));
     });
-    assert_eq!(waited.expect("the wait ends").expect(200)["state"], "expired");
+    assert_eq!(waited.expect("the poll didn't return in time").expect(200)["state"], "expired");
 }

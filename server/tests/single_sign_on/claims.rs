@@ -1,4 +1,4 @@
-//! Claims in the forms that real providers send.
+//! ID token claims in the formats that real providers send.
 
 use std::io::Write;
 use std::sync::{Arc, Mutex};
@@ -11,7 +11,7 @@ use super::provider::Provider;
 use super::{ask, log_in, site_with_okta};
 use crate::site::{Site, organization, site_with};
 
-/// Returns whether Di gets in with these claims in place of her own. `null` leaves one out.
+/// Returns whether Di can log in when `overrides` replace her claims. A `null` value removes a claim.
 async fn gets_in(site: &Site, provider: &Provider, changed: &Value) -> bool {
     let browser = site.browser();
     let change = |claims: &mut Value| {
@@ -62,7 +62,8 @@ async fn an_administrator_can_vouch_for_the_domains_of_a_provider() {
     for (subject, claims, is_accepted) in [
         ("a", json!({ "email": "Al@example.com" }), true),
         ("b", json!({ "email": "bo@other.example" }), false),
-        // Entra ID sends no address for people without a mailbox. Elsewhere, people choose their own user names.
+        // Entra ID sends no address for people without a mailbox. At other providers, people choose their own user
+        // names.
         ("c", json!({ "email": null, "preferred_username": "cy@example.com", "tid": "9188040d" }), true),
         ("e", json!({ "email": null, "preferred_username": "el@example.com" }), false),
     ] {
@@ -73,7 +74,7 @@ async fn an_administrator_can_vouch_for_the_domains_of_a_provider() {
     }
 }
 
-/// Sets up an organization in which the group `sre` gives the team SRE, read from `claim`.
+/// Sets up an organization in which the group `sre`, read from `claim`, grants the team SRE.
 async fn site_with_groups(claim: &str) -> (Site, Provider, TestServer) {
     let provider = Provider::start().await;
     provider.set_user_info(json!({ "sub": "di" }));
@@ -128,7 +129,7 @@ async fn claims_that_are_not_used_do_not_stop_a_login() {
     provider.set_expires_in(json!("3599"));
     assert!(gets_in(&site, &provider, &odd).await);
 
-    // The same in the user info, which is asked for the address.
+    // Repeat with the same claims in the user info, which is fetched for the missing address.
     let (site, provider) = site_with_okta(&[]).await;
     let mut info = odd;
     (info["sub"], info["email"], info["email_verified"]) = (json!("di"), json!("di@example.com"), json!(1));

@@ -1,4 +1,4 @@
-//! Linking the account of a provider to the member who is logged in.
+//! Linking a provider account to the logged-in member.
 
 use axum_test::TestServer;
 use chrono::TimeDelta;
@@ -52,7 +52,7 @@ async fn the_account_of_another_member_is_refused_in_words_on_the_account_page()
     let (site, provider, di) = open_organization().await;
     log_in(&site, &provider, &site.browser(), account("fi", "fi@example.com")).await;
     let before = member_of(&di).await;
-    // The first is linked to Fi. The second only has her address.
+    // The first subject is linked to Fi. The second only has her email address.
     for subject in ["fi", "unknown"] {
         let answer = log_in(&site, &provider, &di, account(subject, "fi@example.com")).await;
         assert_eq!(location(&answer), "/account#single-sign-on");

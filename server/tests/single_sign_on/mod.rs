@@ -1,4 +1,4 @@
-//! Logging in with a provider, as a browser without script does it.
+//! Single sign-on with an OpenID Connect provider, in a browser without JavaScript.
 
 mod claims;
 mod linking;
@@ -21,7 +21,7 @@ use service::directory::{self, members};
 use crate::site::codes::code;
 use crate::site::{PASSWORD, Site, organization, secret, sign_in, site_with, value};
 
-/// An installation whose provider is called Okta, with the owner di@example.com, who verified that address.
+/// Creates a site with a provider named Okta. Its owner, di@example.com, has a verified address.
 async fn site_with_okta(more: &[&str]) -> (Site, Provider) {
     let provider = Provider::start().await;
     let mut flags = vec!["--oidc-issuer", &provider.issuer, "--oidc-name", "Okta", "--oidc-client-id", "countersign"];
@@ -34,7 +34,6 @@ async fn site_with_okta(more: &[&str]) -> (Site, Provider) {
     (site, provider)
 }
 
-/// Sends a form.
 async fn submit(browser: &TestServer, form: &str, fields: &[(&str, &str)]) -> TestResponse {
     browser
         .post(&format!("/forms/{form}"))
@@ -45,19 +44,19 @@ async fn submit(browser: &TestServer, form: &str, fields: &[(&str, &str)]) -> Te
         .await
 }
 
-/// Where an answer leads.
+/// Asserts a redirect and returns its location.
 fn location(answer: &TestResponse) -> String {
     answer.assert_status(StatusCode::SEE_OTHER);
     answer.header(header::LOCATION).to_str().unwrap().to_owned()
 }
 
-/// The parameters with which a browser is sent to the provider.
+/// Starts a login and returns the query parameters of the redirect to the provider.
 async fn ask(browser: &TestServer, page: &str) -> BTreeMap<String, String> {
     let url = Url::parse(&location(&browser.get(page).await)).unwrap();
     url.query_pairs().into_owned().collect()
 }
 
-/// What the provider says of Di, who was sent with these parameters.
+/// Returns the claims of Di's ID token for a login with these authorization parameters.
 fn di(site: &Site, provider: &Provider, asked: &BTreeMap<String, String>) -> Value {
     let now = site.system.now().timestamp();
     json!({
@@ -70,7 +69,7 @@ async fn come_back(browser: &TestServer, code: &str, asked: &BTreeMap<String, St
     browser.get(&format!("/login/callback?code={code}&state={}", asked["state"])).await
 }
 
-/// Goes to the provider and comes back with an ID token that says what `change` leaves of what it says of Di.
+/// Runs a full login at the provider. The ID token has Di's claims, modified by `change`.
 pub async fn log_in(
     site: &Site,
     provider: &Provider,
@@ -168,7 +167,7 @@ async fn a_code_and_a_state_work_once_and_in_the_browser_that_asked() {
     other.get("/login").await.assert_text_contains(used);
     assert_eq!(location(&come_back(&browser, &code, &asked).await), "/");
 
-    // The same address again, and the same code with a new state.
+    // Replay the same URL, and then the same code with a new state.
     come_back(&other, &code, &asked).await;
     other.get("/login").await.assert_text_contains(used);
     let again = ask(&other, "/login/with/okta").await;
@@ -273,14 +272,13 @@ async fn what_the_token_leaves_out_comes_from_the_user_info() {
     let roles: Vec<_> = found.items[0].org_roles.iter().map(|role| role.name.as_str()).collect();
     assert_eq!((found.items[0].name.as_str(), roles), ("Fi", vec!["auditor", "member"]));
 
-    // Nobody else's user info is taken.
+    // User info for a different subject is refused.
     provider.set_user_info(json!({ "sub": "di", "email": "di@example.com", "email_verified": true }));
     let other = site.browser();
     assert_eq!(location(&log_in(&site, &provider, &other, thin).await), "/login?next=%2F");
     assert_eq!(organization(&other).await, None);
 }
 
-/// The owner's login.
 async fn site_login(site: &Site) -> governance::ids::LoginId {
     let here = std::net::Ipv4Addr::LOCALHOST.into();
     login::login(&site.system, "di@example.com", &PASSWORD.to_owned().into(), here).await.unwrap().login

@@ -1,4 +1,4 @@
-//! When a login at the provider proves that the person is there, and what the provider is asked for.
+//! Provider logins as proof of the user's presence (`auth_time`), and the parameters that request a fresh login.
 
 use axum_test::TestServer;
 use chrono::TimeDelta;

@@ -1,4 +1,4 @@
-//! A small OpenID Connect provider on this machine. It signs what a test says.
+//! A local mock OpenID Connect provider that signs any claims a test gives it.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -15,42 +15,41 @@ use openidconnect::{JsonWebKeyId, PkceCodeChallenge, PkceCodeVerifier, PrivateSi
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 
-/// A provider that knows one client: `countersign`, with the secret `secret`.
+/// A mock provider with one client: `countersign`, with the secret `secret`.
 #[derive(Clone)]
 pub struct Provider {
     pub issuer: String,
     desk: Arc<Mutex<Desk>>,
 }
 
-/// What it keeps.
 struct Desk {
     issuer: String,
-    /// The number of the key with which it signs. Only that one is published.
+    /// The seed of the current signing key, which is the only published one.
     key: u8,
-    /// The number in the id of that key.
+    /// The number in the current key's ID.
     key_id: u8,
-    /// The ID token that a code gets, once, and the PKCE challenge that goes with it.
+    /// The ID token and PKCE challenge of each unused authorization code.
     codes: BTreeMap<String, (String, String)>,
     user_info: Value,
     /// The `expires_in` of its token responses.
     expires_in: Value,
     is_down: bool,
-    /// Whether it says that it names itself in its answers.
+    /// Whether the discovery document advertises the `iss` response parameter.
     names_itself: bool,
-    /// The paths that were asked for.
+    /// The endpoints that were called, in order.
     seen: Vec<&'static str>,
 }
 
-/// The key with a number, under the id with the number `id`.
+/// Derives a signing key from `seed`, with the key ID `key-{id}`.
 fn key(number: u8, id: u8) -> CoreEdDsaPrivateSigningKey {
-    // What stands before an Ed25519 key in PKCS #8.
+    // The PKCS #8 prefix of an Ed25519 key.
     let mut der = vec![0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
     der.extend([number; 32]);
     let pem = format!("-----BEGIN PRIVATE KEY-----\n{}\n-----END PRIVATE KEY-----\n", STANDARD.encode(der));
     CoreEdDsaPrivateSigningKey::from_ed25519_pem(&pem, Some(JsonWebKeyId::new(format!("key-{id}")))).unwrap()
 }
 
-/// An ID token with these claims, which says that it is signed with one key, and is signed with another.
+/// Returns an ID token whose header names `key_id`, signed with the key from `key_seed`.
 fn token(claims: &Value, named: u8, used: u8) -> String {
     let header = json!({ "alg": "EdDSA", "typ": "JWT", "kid": format!("key-{named}") });
     let signed = [header.to_string(), claims.to_string()].map(|part| URL_SAFE_NO_PAD.encode(part)).join(".");
@@ -84,13 +83,13 @@ impl Provider {
         Self { issuer, desk }
     }
 
-    /// A code for somebody of whom the ID token says this.
+    /// Issues an authorization code for an ID token with these claims.
     pub fn code(&self, claims: &Value, challenge: &str) -> String {
         let key = self.desk.lock().unwrap().key;
         self.code_signed(claims, challenge, key)
     }
 
-    /// The same, signed with another key than the token says.
+    /// Like [`Self::issue_code`], but signs with the key from `key_seed`. The token still names the current key ID.
     pub fn code_signed(&self, claims: &Value, challenge: &str, with: u8) -> String {
         let mut desk = self.desk.lock().unwrap();
         let code = format!("code-{}", desk.codes.len() + desk.seen.len());
@@ -99,18 +98,17 @@ impl Provider {
         code
     }
 
-    /// Signs with a new key from now on, and forgets the old one.
+    /// Switches to a new signing key with a new ID, and stops publishing the old key.
     pub fn rotate(&self) {
         self.replace_key();
         self.desk.lock().unwrap().key_id += 1;
     }
 
-    /// Signs with a new key that has the id of the old one.
+    /// Switches to a new signing key that keeps the old key's ID.
     pub fn replace_key(&self) {
         self.desk.lock().unwrap().key += 1;
     }
 
-    /// What the user info says from now on.
     pub fn set_user_info(&self, claims: Value) {
         self.desk.lock().unwrap().user_info = claims;
     }
@@ -119,17 +117,17 @@ impl Provider {
         self.desk.lock().unwrap().expires_in = value;
     }
 
-    /// Whether it answers.
+    /// Sets whether the discovery endpoint fails.
     pub fn set_down(&self, is_down: bool) {
         self.desk.lock().unwrap().is_down = is_down;
     }
 
-    /// Says from now on that it names itself in its answers.
+    /// Advertises support for the `iss` response parameter in the discovery document.
     pub fn name_itself(&self) {
         self.desk.lock().unwrap().names_itself = true;
     }
 
-    /// How often a path was asked for.
+    /// Returns how often an endpoint was called.
     pub fn asked_for(&self, path: &str) -> usize {
         self.desk.lock().unwrap().seen.iter().filter(|seen| **seen == path).count()
     }

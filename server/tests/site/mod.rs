@@ -1,5 +1,5 @@
-//! An installation with a router in process, for one test: on SQLite, or on PostgreSQL where
-//! `TEST_DATABASE_URL` is set.
+//! A per-test installation with an in-process router. It runs on SQLite, or on PostgreSQL if `TEST_DATABASE_URL` is
+//! set.
 #![allow(clippy::unwrap_used, reason = "tests may panic")]
 
 #[path = "../../../service/tests/support/codes.rs"]
@@ -30,31 +30,31 @@ use service::store::{Store, logins};
 use service::{Caller, System};
 use tempfile::TempDir;
 
-/// The password of everyone.
+/// The password of every test user.
 pub const PASSWORD: &str = "correct horse";
 
-/// An installation whose clock stands.
+/// A test installation with a manually advanced clock.
 pub struct Site {
     pub state: AppState,
     pub system: System,
     pub clock: SetClock,
-    /// For files of the test.
+    /// A temporary folder for the test's files.
     pub folder: TempDir,
-    /// Dropped last: the database goes with it.
+    /// Declared last, because dropping it deletes the database.
     _database: Database,
 }
 
-/// The settings that these flags give.
+/// Parses command-line flags into a server configuration.
 pub fn config(flags: &[&str]) -> Config {
     Cli::parse_from(["server"].iter().chain(flags)).config
 }
 
-/// An installation with nobody in it, with these flags.
+/// Creates an empty installation with these flags.
 pub async fn site_with(flags: &[&str]) -> Site {
     site_over(Database::create().await, flags).await
 }
 
-/// An installation over a database that is there.
+/// Creates an installation on an existing database.
 pub async fn site_over(database: Database, flags: &[&str]) -> Site {
     let mut config = config(flags);
     config.database_url.clone_from(&database.url);
@@ -75,18 +75,18 @@ pub async fn site_over(database: Database, flags: &[&str]) -> Site {
     Site { state, system, clock, folder, _database: database }
 }
 
-/// The same without flags.
+/// Creates an empty installation with default settings.
 pub async fn site() -> Site {
     site_with(&[]).await
 }
 
 impl Site {
-    /// A browser of its own.
+    /// Returns a new client with its own cookie jar.
     pub fn browser(&self) -> TestServer {
         TestServer::builder().save_cookies().build(router(self.state.clone()))
     }
 
-    /// Sets the installation up with Di as the owner of "Acme".
+    /// Completes setup with Di as the owner of "Acme".
     pub async fn owner(&self) -> Caller {
         let url = setup::link(&self.system).await.unwrap();
         let body = SetupBody {
@@ -100,7 +100,7 @@ impl Site {
         login::caller(&self.system, signed_in.login, None).await.unwrap()
     }
 
-    /// Verifies the email address of a login.
+    /// Marks a login's email address as verified.
     pub async fn verify(&self, email: &str) {
         let tx = self.system.store.write().await.unwrap();
         let login = logins::by_email(&tx, email).await.unwrap().unwrap();
@@ -108,7 +108,7 @@ impl Site {
         tx.commit().await.unwrap();
     }
 
-    /// Lets somebody join.
+    /// Adds a member named Bo through an invitation.
     pub async fn join(&self, owner: &Caller, email: &str) -> Caller {
         let body = InvitationBody { email: email.into(), org_roles: vec!["member".into()], teams: Vec::new() };
         let invited = invitations::create(&self.system, owner, body, None).await.unwrap();
@@ -117,26 +117,25 @@ impl Site {
         login::caller(&self.system, signed_in.login, Some(signed_in.organization)).await.unwrap()
     }
 
-    /// A browser in which somebody has signed in.
+    /// Returns a new client that is signed in with this email address.
     pub async fn signed_in(&self, email: &str) -> TestServer {
         let browser = self.browser();
         sign_in(&browser, email, PASSWORD).await.assert_status(StatusCode::CREATED);
         browser
     }
 
-    /// How many sessions are kept, which this forgets.
+    /// Expires and deletes all sessions by advancing the clock 30 days. Returns how many were deleted.
     pub async fn forget_sessions(&self) -> u64 {
         self.clock.advance(chrono::TimeDelta::days(30));
         service::accounts::sessions::delete_expired(&self.system).await.unwrap()
     }
 }
 
-/// Signs in.
 pub async fn sign_in(browser: &TestServer, email: &str, password: &str) -> TestResponse {
     browser.post("/api/v1/session").json(&json!({ "email": email, "password": password })).await
 }
 
-/// The organization in which a browser is signed in, if it is.
+/// Returns the name of the organization that the browser is signed in to, if any.
 pub async fn organization(browser: &TestServer) -> Option<String> {
     let answer = browser.get("/api/v1/session").await;
     if answer.status_code() == StatusCode::UNAUTHORIZED {
@@ -146,18 +145,18 @@ pub async fn organization(browser: &TestServer) -> Option<String> {
     Some(answer.json::<serde_json::Value>()["organization"]["name"].as_str().unwrap().to_owned())
 }
 
-/// The `Set-Cookie` of the session in an answer.
+/// Returns the response's `Set-Cookie` value for the session.
 pub fn session_cookie(answer: &TestResponse) -> Option<String> {
     let cookies = answer.headers().get_all(header::SET_COOKIE).iter();
     cookies.filter_map(|cookie| cookie.to_str().ok()).find(|cookie| cookie.contains("countersign=")).map(str::to_owned)
 }
 
-/// A value for a header.
+/// Converts text to a header value.
 pub fn value(text: &str) -> HeaderValue {
     HeaderValue::from_str(text).unwrap()
 }
 
-/// The secret at the end of a one-time address.
+/// Returns the secret at the end of a one-time link.
 pub fn secret(url: &str) -> &str {
     url.rsplit('/').next().unwrap()
 }

@@ -1,4 +1,4 @@
-//! What is appended verifies and is signed, and the database itself keeps it.
+//! Appended events verify and get signed, and the database enforces that the log is append-only.
 
 use crate::audit_chain::work::{gate, open, review};
 use crate::support::world_with_cast;
@@ -53,7 +53,7 @@ async fn nothing_changes_or_removes_an_event_or_a_checkpoint() {
     ] {
         let tx = world.system.store.write().await.unwrap();
         let refused = tx.execute_unprepared(statement).await.unwrap_err().to_string();
-        // SQLite knows no TRUNCATE at all.
+        // SQLite has no `TRUNCATE` statement.
         let why =
             if statement.starts_with("TRUNCATE") && refused.contains("syntax") { "syntax" } else { "append-only" };
         assert!(refused.contains(why), "{statement}: {refused}");

@@ -1,4 +1,4 @@
-//! A look at the log that somebody asks for has a limit, and says how far it went.
+//! On-demand verification checks a limited number of events, and reports how far it got.
 
 use crate::audit_chain::work::{intruder, run};
 use crate::support::world_with_cast;

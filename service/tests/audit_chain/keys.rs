@@ -1,4 +1,4 @@
-//! The key that signs.
+//! The key that signs audit checkpoints: generation, replacement and loss.
 
 use crate::audit_chain::work::{intruder, run};
 use crate::support::{Cast, World, field, world, world_with_cast};
@@ -42,7 +42,7 @@ async fn a_key_from_a_file_takes_over_and_what_the_former_signed_still_verifies(
     assert_eq!((shown.id, shown.public_key), (key.id().to_string(), key.to_string()));
 }
 
-/// What an auditor sees without a key: the log is verified and never signed, and what needs the key says why.
+/// Asserts that the log is verified but not signed, and that operations that need the key fail with `reason`.
 async fn keyless(world: &World, cast: &Cast, why: &str) {
     let before = audit::verification(&world.system, &cast.di).await.unwrap();
     world.team(&cast.di, &format!("team {}", before.count), &[]).await;

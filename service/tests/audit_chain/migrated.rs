@@ -1,4 +1,4 @@
-//! Events from before the chain are hashed by the migration.
+//! The migration that hashes events recorded before the hash chain existed.
 
 use crate::audit_chain::work::{gate, open, review};
 use crate::support::{Cast, World, world_with_cast};

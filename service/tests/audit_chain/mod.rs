@@ -1,4 +1,4 @@
-//! The audit log's hash chain in the server: what is appended verifies, and what is tampered with is found.
+//! The audit log's hash chain: appended events verify, and tampering is detected.
 
 mod appended;
 mod asked;

@@ -1,4 +1,4 @@
-//! Each way to tamper with a database is found, and named.
+//! Verification detects and classifies each kind of tampering with the database.
 
 use crate::audit_chain::work::{gate, intruder, open, review, run};
 use crate::support::{Cast, World, world_with_cast};
@@ -9,18 +9,18 @@ use governance::wire::audit::VerificationStatus;
 use sea_orm::DatabaseConnection;
 use service::{Caller, audit};
 
-/// A database with a history, and somebody who can write to it.
+/// A database with audit history, and a connection that can tamper with it.
 struct Scene {
     world: World,
     cast: Cast,
     zoe: Caller,
     intruder: DatabaseConnection,
-    /// How many events Acme has.
+    /// The number of events in the organization Acme.
     count: u64,
 }
 
 impl Scene {
-    /// Two organizations at work, with several checkpoints each; all of it is kept aside.
+    /// Creates two organizations with several checkpoints each, and saves a copy of the audit tables.
     async fn new() -> Self {
         let (world, cast) = world_with_cast().await;
         let zoe = world.other_owner().await;
@@ -39,7 +39,7 @@ impl Scene {
         Self { world, cast, zoe, intruder, count }
     }
 
-    /// What is found after these statements, by each organization; afterwards all is as it was.
+    /// Runs the statements, returns the fault found in each organization, and restores the tables.
     async fn found(&self, statements: &[&str]) -> [Option<(u64, FaultKind)>; 2] {
         run(&self.intruder, statements).await;
         let mut found = [None, None];
@@ -148,7 +148,7 @@ async fn what_is_deleted_put_in_or_moved_is_found_and_named() {
 
 const POSITIVE: &str = "UPDATE events SET sequence = -sequence WHERE sequence < 0";
 
-/// An event that nobody recorded, after the newest one.
+/// Inserts a forged event after the newest one.
 const APPENDED: &str = "INSERT INTO events (id, organization_id, sequence, at, kind, subject, happening, prominent, hash) \
      SELECT organization_id, organization_id, sequence + 1, at, kind, subject, happening, prominent, hash \
      FROM events WHERE organization_id = ACME ORDER BY sequence DESC LIMIT 1";
@@ -221,7 +221,8 @@ async fn events_and_checkpoints_that_are_swapped_between_organizations_are_found
 #[tokio::test]
 async fn a_rewritten_log_does_not_fit_what_was_signed() {
     let scene = Scene::new().await;
-    // Hashes that fit each other need the chain's code; it is enough that a checkpoint says another one.
+    // Rewriting the log with consistent hashes would need the chain's code. Editing a checkpoint causes the same
+    // mismatch.
     for (edit, kind) in [
         ("hash = (SELECT hash FROM events WHERE organization_id = ACME AND sequence = 1)", ForgedCheckpoint),
         ("signature = 'nothing'", ForgedCheckpoint),
@@ -250,7 +251,7 @@ async fn a_checkpoint_that_is_deleted_between_others_takes_nothing_from_what_the
 #[tokio::test]
 async fn a_column_that_holds_what_does_not_belong_there_is_found_on_sqlite() {
     let scene = Scene::new().await;
-    // PostgreSQL takes nothing else into a column than what belongs there.
+    // PostgreSQL enforces column types, so only SQLite can store such a value.
     if scene.world.database.url.starts_with("sqlite") {
         let found = scene.found(&[&format!("UPDATE events SET actor_id = 'Mallory' {SEVENTH}")]).await;
         assert_eq!(found, [Some((7, Unreadable)), None]);

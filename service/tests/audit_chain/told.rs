@@ -1,4 +1,4 @@
-//! A log that was tampered with is told once, to those who must hear of it, and nobody else is kept from work.
+//! Tampering raises one alert for the members who receive security alerts, and doesn't block other work.
 
 use crate::audit_chain::work::{gate, intruder, open, review, run};
 use crate::support::{Cast, World, world_with_cast};
@@ -12,7 +12,7 @@ use governance::wire::requests::ClaimBody;
 use service::page::Seek;
 use service::{Caller, audit, directory, notifications, requests};
 
-/// What the log says of tampering.
+/// Returns the `audit.broken` events.
 async fn told(world: &World, cast: &Cast) -> Vec<EventView> {
     let filter = audit::Filter { kinds: vec![EventKind::AuditBroken], ..audit::Filter::default() };
     audit::list(&world.system, &cast.di, &filter, &Seek::first()).await.unwrap().items

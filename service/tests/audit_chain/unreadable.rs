@@ -1,4 +1,4 @@
-//! An event that cannot be read is shown as such, and hides no other.
+//! An unreadable event is marked as such, and doesn't hide other events.
 
 use crate::audit_chain::work::{gate, intruder, open, review, run};
 use crate::support::{Cast, World, world_with_cast};
@@ -13,7 +13,7 @@ use service::audit::export::{self, Format};
 use service::page::Seek;
 use service::{audit, live, notifications, requests};
 
-/// A log in which the alert of a fault, the approval of a request and the seventh event cannot be read.
+/// Creates a log with three unreadable events: the seventh one, a request's approval, and a tampering alert.
 async fn scene() -> (World, Cast, RequestId, DatabaseConnection) {
     let (world, cast) = world_with_cast().await;
     gate(&world, &cast).await;
@@ -125,7 +125,7 @@ async fn an_export_tells_of_a_forged_event_far_beyond_the_end() {
 #[tokio::test]
 async fn a_column_that_holds_what_does_not_belong_there_hides_no_other_event_on_sqlite() {
     let (world, cast, _, intruder) = scene().await;
-    // PostgreSQL takes nothing else into a column than what belongs there.
+    // PostgreSQL enforces column types, so only SQLite can store such a value.
     if world.database.url.starts_with("sqlite") {
         run(&intruder, &["UPDATE events SET actor_id = 'Mallory' WHERE organization_id = ACME AND sequence = 9"]).await;
         let events = log(&world, &cast).await;

@@ -1,4 +1,4 @@
-//! What the tests have in common: people at work, and somebody who writes to the database behind their backs.
+//! Shared helpers that generate audit events and tamper with the database directly.
 
 use crate::support::{Cast, World};
 use governance::ids::RequestId;
@@ -11,7 +11,7 @@ use governance::wire::requests::{OpenBody, ReviewBody, TargetBody};
 use sea_orm::{ConnectOptions, ConnectionTrait, Database, DatabaseBackend, DatabaseConnection};
 use service::{Caller, bindings, policies, requests};
 
-/// Lets anybody's approval be needed for production.
+/// Binds a policy that requires one approval for production.
 pub async fn gate(world: &World, cast: &Cast) {
     let quorum = QuorumBody { min_approvals: 1, ..QuorumBody::default() };
     let body = PolicyBody { quorum, ..production_gate_body() };
@@ -21,7 +21,7 @@ pub async fn gate(world: &World, cast: &Cast) {
     bindings::bind(&world.system, &cast.di, &body, "", None).await.unwrap();
 }
 
-/// Opens a request for a deployment to `project / environment`.
+/// Opens a request to deploy to `project / environment`.
 pub async fn open(world: &World, caller: &Caller, project: &str, environment: &str) -> RequestId {
     let target = TargetBody { project: Some(project.into()), environment: Some(environment.into()), cluster: None };
     let (action, reason) = ("release.deploy".into(), "Größe \"L\"\n€ 😀".into());
@@ -29,13 +29,12 @@ pub async fn open(world: &World, caller: &Caller, project: &str, environment: &s
     requests::open(&world.system, caller, body, None).await.unwrap().request.id
 }
 
-/// Reviews a request.
 pub async fn review(world: &World, caller: &Caller, id: RequestId, verdict: Verdict) {
     let body = ReviewBody::new(verdict, "Seen");
     requests::review(&world.system, caller, id, body).await.unwrap();
 }
 
-/// A connection beside the server's.
+/// Opens a separate connection to the world's database.
 pub async fn connect(world: &World) -> DatabaseConnection {
     let mut options = ConnectOptions::new(&world.database.url);
     options.max_connections(1).sqlx_logging(false);
@@ -43,7 +42,7 @@ pub async fn connect(world: &World) -> DatabaseConnection {
     Database::connect(options).await.unwrap()
 }
 
-/// A connection of somebody who may do anything: no trigger and no foreign key holds them back.
+/// Opens a connection that bypasses the append-only triggers and foreign keys.
 pub async fn intruder(world: &World) -> DatabaseConnection {
     let connection = connect(world).await;
     let statements: &[&str] = match connection.get_database_backend() {
@@ -59,7 +58,7 @@ pub async fn intruder(world: &World) -> DatabaseConnection {
     connection
 }
 
-/// Runs statements, in which `ACME` and `OTHER` stand for the two organizations' ids.
+/// Runs SQL statements, in which `ACME` and `OTHER` stand for the two organizations' IDs.
 pub async fn run(connection: &DatabaseConnection, statements: &[&str]) {
     for statement in statements {
         let statement = statement

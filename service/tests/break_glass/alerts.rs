@@ -1,4 +1,4 @@
-//! Who is alerted, whatever they set.
+//! Recipients of break-glass alerts, which ignore notification preferences.
 
 use crate::break_glass::review::account;
 use crate::break_glass::{Scene, scene};
@@ -6,7 +6,7 @@ use chrono::TimeDelta;
 use sea_orm::{ConnectionTrait, Statement};
 use service::break_glass;
 
-/// Every alert as "kind: who", in the order of the events.
+/// Returns all alerts as "kind: recipients" lines, in event order.
 async fn alerts(scene: &Scene) -> Vec<String> {
     let tx = scene.world.system.store.read().await.unwrap();
     let statement = "SELECT events.kind AS kind, members.name AS name FROM alerts JOIN events ON events.id = \
@@ -91,7 +91,7 @@ async fn the_holder_hears_what_others_do_with_the_session_and_owners_of_their_fo
             .iter()
             .any(|alert| alert.starts_with(kind) && alert.split_whitespace().any(|word| word == name))
     };
-    // El is alerted of nothing by permission.
+    // El has no permission that subscribes to alerts.
     scene.roles(&scene.cast.el, &["member", "breaker"]).await;
     let session = scene.start(&scene.cast.el).await;
     assert!(!holds("break_glass.started", "El").await);

@@ -1,4 +1,4 @@
-//! What a session lets its holder do, and how it ends for that.
+//! Requests that bypass policies and freezes under a session, and their fate when the session ends.
 
 use crate::break_glass::{Scene, active, deployment, hour, scene, violations};
 use crate::support::no;
@@ -99,7 +99,7 @@ async fn another_members_requests_and_other_actions_are_gated_as_ever() {
     assert_eq!(opened.request.gate, Gate::Pending);
 }
 
-/// A policy of one approval everywhere.
+/// Returns an organization-wide policy that requires one approval.
 fn one_approval(name: &str) -> PolicyBody {
     let mut body = PolicyBody { name: name.into(), scope: "organization".into(), ..samples::production_gate_body() };
     body.quorum = Default::default();
@@ -236,7 +236,7 @@ async fn what_comes_in_the_way_until_the_claim_is_bypassed_and_told() {
     assert!(page.items[0].bypasses.is_none(), "lists do without");
 }
 
-/// A step with its policies by name and version, and its freezes.
+/// Returns a bypass's step, its policies as sorted "name version" strings, and its freezes.
 fn what(bypassed: &BypassedView) -> (BypassStep, Vec<String>, Vec<String>) {
     let mut policies: Vec<_> =
         bypassed.policies.iter().map(|policy| format!("{} {}", policy.name, policy.version)).collect();

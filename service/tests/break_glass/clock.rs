@@ -1,4 +1,4 @@
-//! Clocks that jump.
+//! Clock jumps must never revive or extend a break-glass session.
 
 use crate::break_glass::scene;
 use chrono::TimeDelta;
@@ -27,7 +27,7 @@ async fn a_clock_that_jumps_back_after_anything_was_written_down_later_revives_n
     let session = scene.start(&scene.cast.ana).await;
     let request = scene.deploy(&scene.cast.ana).await.id;
     scene.wait(60);
-    // Nothing of the session: no worker ran.
+    // Record an unrelated event. No worker has recorded the session's end.
     scene.world.team(&scene.cast.di, "payments", &[]).await;
     scene.world.clock.set(session.started_at + TimeDelta::minutes(10));
     assert_eq!(scene.deploy(&scene.cast.ana).await.gate, Gate::Pending);

@@ -1,4 +1,4 @@
-//! Within which limits sessions are started.
+//! An organization's break-glass limits: duration, pause, monthly count and review deadline.
 
 use crate::break_glass::{Scene, active, hour, pending, scene};
 use crate::support::{field, no};

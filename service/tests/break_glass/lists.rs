@@ -1,4 +1,4 @@
-//! Finding sessions, as an auditor does.
+//! Listing, filtering and exporting break-glass sessions.
 
 use crate::break_glass::{Scene, active, hour, scene};
 use chrono::TimeDelta;
@@ -10,8 +10,8 @@ use service::page::Seek;
 use service::store::break_glass::select_skips;
 use uuid::Uuid;
 
-/// Ana's session everywhere, which skipped two policies and a freeze and was not justified; a day later Bo's for staging,
-/// which skipped nothing and was not reviewed.
+/// Creates two sessions. Ana's covers the organization, skipped two policies and a freeze, and was reviewed as
+/// unjustified. Bo's starts a day later, covers staging, skipped nothing, and isn't reviewed.
 async fn two_sessions() -> (Scene, [BreakGlassSessionId; 2]) {
     let scene = scene().await;
     let (system, ana, bo) = (&scene.world.system, &scene.cast.ana, &scene.cast.bo);

@@ -1,4 +1,4 @@
-//! The verbs of break-glass (docs/rules.md, section 9).
+//! Break-glass operations (docs/rules.md, section 9), and their shared fixture.
 
 mod alerts;
 mod bypass;
@@ -26,14 +26,13 @@ use governance::{Digest, Refusal};
 use service::page::Seek;
 use service::{Caller, Error, bindings, break_glass, directory, policies, requests};
 
-/// An installation where deployments to production pass two policies. Ana and Bo may break the glass,
-/// Ana and Bo have `security.alerts`, Cy may review sessions, and El may end those of others.
+/// An installation in which two policies protect production deployments. Ana and Bo can start sessions and have
+/// `security.alerts`, Cy can review sessions, and El can end other members' sessions.
 pub struct Scene {
     pub world: World,
     pub cast: Cast,
 }
 
-/// The scene.
 pub async fn scene() -> Scene {
     let (world, cast) = world_with_cast().await;
     let scene = Scene { world, cast };
@@ -63,7 +62,7 @@ pub async fn scene() -> Scene {
 }
 
 impl Scene {
-    /// Gives a member these org roles and no others.
+    /// Replaces a member's org roles.
     pub async fn roles(&self, member: &Caller, roles: &[&str]) {
         let roles = roles.iter().map(|role| (*role).to_owned()).collect();
         let body = MemberBody { org_roles: Some(roles), ..MemberBody::default() };
@@ -77,7 +76,7 @@ impl Scene {
         bindings::bind(&self.world.system, &self.cast.di, &bind, "", None).await.unwrap();
     }
 
-    /// Protects the start of sessions: one approval by anybody.
+    /// Requires one approval to start a session.
     pub async fn protect_the_start(&self) {
         let mut body = PolicyBody {
             name: "Start gate".into(),
@@ -90,7 +89,7 @@ impl Scene {
         self.bind(&body, BindBody { organization: Some(true), ..BindBody::default() }).await;
     }
 
-    /// Starts a session as [`hour`] asks for it.
+    /// Starts the session that [`one_hour_session`] describes.
     pub async fn start(&self, holder: &Caller) -> SessionView {
         active(break_glass::start(&self.world.system, holder, &hour(), None).await.unwrap())
     }
@@ -99,13 +98,12 @@ impl Scene {
         break_glass::revoke(&self.world.system, by, id, &RevokeBody { reason: "Fixed".into() }).await
     }
 
-    /// Starts a session and ends it at once.
     pub async fn ended(&self, holder: &Caller) -> SessionView {
         let session = self.start(holder).await;
         self.revoke(holder, session.id).await.unwrap()
     }
 
-    /// The first page of a list of sessions.
+    /// Returns the IDs on the first page of matching sessions.
     pub async fn list(&self, filter: break_glass::SessionFilter) -> Vec<BreakGlassSessionId> {
         let page = break_glass::list(&self.world.system, &self.cast.el, filter, &Seek::first()).await.unwrap();
         page.items.into_iter().map(|session| session.id).collect()
@@ -115,7 +113,7 @@ impl Scene {
         break_glass::show(&self.world.system, &self.cast.di, id).await.unwrap()
     }
 
-    /// Asks for a deployment to production.
+    /// Opens a request to deploy to production.
     pub async fn try_to_deploy(&self, by: &Caller) -> Result<RequestView, Error> {
         Ok(requests::open(&self.world.system, by, deployment(), None).await?.request)
     }
@@ -137,20 +135,20 @@ impl Scene {
         requests::show(&self.world.system, &self.cast.di, id).await.unwrap().state
     }
 
-    /// The kinds of the events of a request, oldest first.
+    /// Returns the kinds of a request's events, oldest first.
     pub async fn kinds(&self, id: RequestId) -> Vec<EventKind> {
         let detail = requests::detail(&self.world.system, &self.cast.di, id).await.unwrap();
         detail.timeline.iter().filter_map(|event| event.kind).collect()
     }
 
-    /// The kinds of the events of a session, oldest first, but for those of its requests.
+    /// Returns the kinds of a session's events, oldest first, without the events of its requests.
     pub async fn story(&self, id: BreakGlassSessionId) -> Vec<EventKind> {
         let story = break_glass::story(&self.world.system, &self.cast.di, id).await.unwrap();
         let own = story.timeline.iter().filter(|event| event.request.is_none());
         own.filter_map(|event| event.kind).collect()
     }
 
-    /// The events of a session's end.
+    /// Returns the kinds of the session's revocation and expiry events.
     pub async fn ends(&self, id: BreakGlassSessionId) -> Vec<EventKind> {
         let all = self.story(id).await.into_iter();
         all.filter(|kind| matches!(kind, EventKind::BreakGlassRevoked | EventKind::BreakGlassExpired)).collect()
@@ -160,13 +158,13 @@ impl Scene {
         self.world.clock.advance(TimeDelta::minutes(minutes));
     }
 
-    /// Lets the worker do a round.
+    /// Runs the worker's periodic upkeep once.
     pub async fn upkeep(&self) {
         requests::upkeep::run(&self.world.system).await.unwrap();
     }
 }
 
-/// A deployment to production.
+/// Returns the body of a request to deploy to production.
 pub fn deployment() -> OpenBody {
     OpenBody {
         action: "release.deploy".into(),
@@ -176,7 +174,7 @@ pub fn deployment() -> OpenBody {
     }
 }
 
-/// A session for deployments everywhere, for an hour.
+/// Returns the body of a one-hour session for deployments in the whole organization.
 pub fn hour() -> StartBody {
     StartBody {
         reason: "Checkout is down".into(),
@@ -188,23 +186,23 @@ pub fn hour() -> StartBody {
     }
 }
 
-/// The session of a start that waits for nobody.
+/// Returns the session of a start that needed no approval. Panics otherwise.
 pub fn active(started: Started) -> SessionView {
     match started {
         Started::Active { session } => *session,
-        Started::Pending { .. } => panic!("it waits for approval"),
+        Started::Pending { .. } => panic!("expected an active session, but the start is pending"),
     }
 }
 
-/// The request of a start that waits.
+/// Returns the request of a start that needs approval. Panics otherwise.
 pub fn pending(started: Started) -> RequestId {
     match started {
         Started::Pending { request, .. } => request,
-        Started::Active { .. } => panic!("it waits for nobody"),
+        Started::Active { .. } => panic!("expected a pending start, but the session is active"),
     }
 }
 
-/// The codes of the violations of a refused act.
+/// Returns the violation codes of a refused operation.
 pub fn violations<T: std::fmt::Debug>(result: Result<T, Error>) -> Vec<String> {
     match result {
         Err(Error::Refused(Refusal::Violations(found))) => found.into_iter().map(|found| found.code).collect(),

@@ -1,4 +1,4 @@
-//! What happens at the same time.
+//! Races between concurrent break-glass operations.
 
 use crate::break_glass::review::account;
 use crate::break_glass::{Scene, active, hour, pending, scene};
@@ -11,7 +11,7 @@ use governance::{Gate, Refusal};
 use service::{Error, break_glass};
 use std::time::Duration;
 
-/// How often a race is run.
+/// The number of times that a race is repeated.
 const TIMES: usize = 15;
 
 fn started(result: &Result<Started, Error>) -> bool {
@@ -54,7 +54,8 @@ async fn of_approvals_of_two_starts_at_once_one_becomes_a_session() {
     }
 }
 
-/// Either the claim was first and runs, or it was refused and the request is expired.
+/// Asserts that the request is executing if the claim won, or expired if the claim was refused. Returns whether the
+/// claim won.
 async fn one_true_story(scene: &Scene, id: RequestId, claimed: Result<(), Error>) -> bool {
     match claimed {
         Ok(()) => {
@@ -79,7 +80,7 @@ async fn a_revocation_and_claims_at_once_leave_each_request_claimed_or_expired()
         let session = scene.start(&scene.cast.ana).await;
         let ids = [scene.deploy(&scene.cast.ana).await.id, scene.deploy(&scene.cast.ana).await.id];
         let revoke = scene.revoke(&scene.cast.ana, session.id);
-        // Whoever comes first differs from round to round.
+        // Vary the delay, so that the winner differs between rounds.
         let claim = async |id| {
             tokio::time::sleep(Duration::from_millis(2 * (round as u64 % 8))).await;
             scene.claim(&scene.cast.ana, id).await.map(drop)

@@ -1,4 +1,4 @@
-//! The review that is owed, what it asks for, and how long it may take.
+//! The review that each ended session needs, its follow-ups, and their deadlines.
 
 use crate::break_glass::{Scene, scene};
 use crate::support::{field, no};
@@ -162,7 +162,7 @@ async fn a_follow_up_is_told_to_be_overdue_once_its_day_is_over_in_the_zone_of_t
         scene.upkeep().await;
         scene.story(session).await[5..].to_vec()
     };
-    // An hour ahead in winter.
+    // Berlin is one hour ahead of UTC in winter.
     let berlin = OrganizationBody {
         name: "Acme".into(),
         timezone: "Europe/Berlin".into(),

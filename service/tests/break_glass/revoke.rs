@@ -1,4 +1,4 @@
-//! Ending a session before its time.
+//! Ending a break-glass session early.
 
 use crate::break_glass::{Scene, scene};
 use crate::support::no;
@@ -64,7 +64,7 @@ async fn what_is_over_by_its_time_cannot_be_ended_though_nobody_wrote_that_down(
     assert_eq!(scene.story(session.id).await, [EventKind::BreakGlassStarted, EventKind::BreakGlassExpired]);
 }
 
-/// The session ended by Di's change of people, with what it bypassed, and nothing brings it back.
+/// Asserts that Di's change to the holder's access ended the session for `reason` and expired its request.
 async fn ended_by_a_change_of_people(scene: &Scene, session: &SessionView, request: RequestId, because: &str) {
     let shown = scene.show(session.id).await;
     assert_eq!((shown.state, shown.ended_at), (SessionState::Revoked, Some(scene.world.system.now())));

@@ -1,4 +1,4 @@
-//! Starting a session.
+//! Starting a break-glass session.
 
 use crate::break_glass::{active, deployment, hour, pending, scene};
 use crate::support::{field, no};

@@ -1,4 +1,4 @@
-//! What another organization has is not there.
+//! Isolation of break-glass sessions between organizations.
 
 use crate::break_glass::review::account;
 use crate::break_glass::{hour, scene};

@@ -1,4 +1,4 @@
-//! A user of the provider is one member, whatever happens to their addresses.
+//! A provider's user stays a single member, even when their email addresses change.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::api::{Answer, Who, id};
 use crate::examples::light;
 use crate::world::{PASSWORD, no, secret};
 
-/// Bo is a member with a password, and gets another address at the provider.
+/// The address that Bo, a member with a password, has before the provider changes it.
 const OLD: &str = "bo@example.com";
 const NEW: &str = "robert@example.com";
 
@@ -84,7 +84,7 @@ async fn of_two_members_who_turn_out_to_be_one_person_one_stays_and_an_admin_can
     assert_eq!(scim.active().await, [Some(true), Some(false)]);
     assert!(scim.log().await.contains(&format!("Okta showed that {NEW} and {OLD} are the same person")));
 
-    // The request of one is the other's own.
+    // A request opened by one duplicate counts as the other's own request.
     let bo = api.person(OLD).await;
     api.post(&bo, &format!("/requests/{request}/reviews"), json!({ "verdict": "approve" })).await.expect(403);
     for list in ["needsMe", "canApprove"] {

@@ -1,4 +1,4 @@
-//! What groups give, alone and beside those of a login.
+//! Teams and access granted by SCIM groups, alone and combined with a login's group claim.
 
 use serde_json::{Value, json};
 
@@ -28,7 +28,7 @@ async fn every_way_to_leave_a_group_counts_at_once_even_if_the_last_login_named_
         assert!(scim.held(FI, "teams").await.is_empty(), "{leave}");
         assert_eq!(scim.held("gus@example.com", "teams").await, ["SRE"], "{leave}");
     }
-    // A later login is newer.
+    // A later login's group claim takes precedence.
     scim.log_in("fi", FI, &["sre"]).await.unwrap();
     assert_eq!(scim.held(FI, "teams").await, ["SRE"]);
 
@@ -62,7 +62,7 @@ async fn a_rule_needs_no_group_claim_and_outlasts_renaming() {
     assert_eq!(scim.held(FI, "teams").await.len(), 2);
     assert!(scim.log().await.contains("the Okta group sre, which is now called reliability"));
 
-    // Without SCIM, the rules can still be removed one by one, and teams are changed by hand.
+    // After SCIM is turned off, rules can still be removed one by one, and teams can be changed manually.
     scim.api.delete(&scim.di, "/single-sign-on/scim").await.expect(204);
     scim.rules("", &gives_sre("id-of-sre")).await.expect(200);
     scim.by_hand(FI, json!({ "teams": [] })).await.expect(200);

@@ -1,4 +1,4 @@
-//! SCIM as a provider speaks it, and what becomes of members.
+//! SCIM provisioning as an identity provider uses it, and its effect on members.
 
 mod duplicates;
 mod groups;
@@ -15,7 +15,7 @@ use crate::api::{Answer, Api, Who, api_with, id};
 
 const OKTA: &str = "https://acme.okta.example";
 
-/// The cast, whose owner Di gave Okta a token.
+/// The standard test organization, with a SCIM token that its owner Di created for Okta.
 struct Scim {
     api: Api,
     di: Who,
@@ -68,24 +68,24 @@ impl Scim {
         self.patch(&format!("/Users/{user}"), json!([{ "op": "replace", "path": path, "value": value.into() }])).await
     }
 
-    /// Creates the user with an address; gives its id.
+    /// Creates a SCIM user and returns its ID.
     async fn user(&self, email: &str) -> String {
         id(&self.send("POST", "/Users", json!({ "userName": email })).await.expect(201))
     }
 
-    /// Creates a group; gives its path.
+    /// Creates a SCIM group and returns its path.
     async fn group(&self, name: &str, users: &[&str]) -> String {
         let members: Value = users.iter().map(|user| json!({ "value": user })).collect();
         let body = json!({ "displayName": name, "externalId": format!("id-of-{name}"), "members": members });
         format!("/Groups/{}", id(&self.send("POST", "/Groups", body).await.expect(201)))
     }
 
-    /// The member with an address, or `null`.
+    /// Returns the member with this email address, or `null`.
     async fn member(&self, email: &str) -> Value {
         self.api.get(&self.di, &format!("/members?q={email}")).await.expect(200)["items"][0].clone()
     }
 
-    /// The names of a member's `teams` or `orgRoles`.
+    /// Returns the names in a member's `teams` or `orgRoles` field.
     async fn held(&self, email: &str, what: &str) -> Vec<String> {
         let member = self.member(email).await;
         member[what].as_array().unwrap().iter().map(|one| one["name"].as_str().unwrap().to_owned()).collect()

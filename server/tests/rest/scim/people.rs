@@ -1,4 +1,4 @@
-//! Joining, changing and leaving.
+//! Creating, updating, deactivating and deleting users through SCIM.
 
 use serde_json::{Value, json};
 use service::accounts::recovery;
@@ -56,7 +56,7 @@ async fn deactivation_ends_sessions_tokens_break_glass_delegations_and_approvals
     assert_eq!(api.get(di, "/delegations").await.expect(200)["items"], json!([]));
     assert_eq!(scim.by_hand(BO, json!({ "active": true })).await.expect(422)["errors"][0]["field"], "active");
 
-    // None of it comes back with them, and neither does the role owner.
+    // Reactivation restores neither sessions and tokens nor the owner role.
     scim.set(&user, "active", true).await.expect(200);
     assert_eq!(scim.member(BO).await["active"], true);
     assert_eq!(scim.held(BO, "orgRoles").await, ["member"]);
@@ -163,7 +163,7 @@ async fn the_address_of_a_login_in_use_changes_only_when_the_provider_vouches_fo
     assert_eq!(scim.log_in("fi", new, &[]).await.unwrap(), first);
     assert_eq!(scim.member(new).await["email"], new);
 
-    // All their names and addresses can be erased.
+    // Erasure removes all of the member's past names and addresses.
     scim.set(&user, "displayName", "Fiona Berg").await.expect(200);
     scim.set(&user, "active", false).await.expect(200);
     let erasure = format!("/members/{}/erasure", id(&scim.member(new).await));

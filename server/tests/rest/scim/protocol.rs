@@ -1,4 +1,4 @@
-//! The forms of calls that Entra ID and Okta document, filters, pages and errors.
+//! The SCIM protocol: the request formats that Entra ID and Okta document, filters, pagination and errors.
 
 use axum::http::header;
 use serde_json::{Value, json};

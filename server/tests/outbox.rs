@@ -98,7 +98,10 @@ impl MemoryOutbox {
 
     async fn wait_for(self, condition: impl FnMut(&Progress) -> bool) {
         let mut progress = self.0.progress.subscribe();
-        timeout(Duration::from_secs(30), progress.wait_for(condition)).await.expect("the outbox loop made no progress").unwrap();
+        timeout(Duration::from_secs(30), progress.wait_for(condition))
+            .await
+            .expect("the outbox loop made no progress")
+            .unwrap();
     }
 
     /// Returns the receivers in flight, after the loop has had several polls to start more calls.

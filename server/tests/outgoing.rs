@@ -114,7 +114,9 @@ async fn an_answer_counts_although_its_body_never_ends() {
     let (site, owner) = site().await;
     let receiver = receiver().await;
     let hook = webhook(&site, &owner, &format!("{}/unending", receiver.url)).await;
-    let delivery = timeout(Duration::from_secs(12), tried(&site, &owner, &hook)).await.expect("the delivery didn't finish in time");
+    let delivery = timeout(Duration::from_secs(12), tried(&site, &owner, &hook))
+        .await
+        .expect("the delivery didn't finish in time");
     assert_eq!(delivery.state, DeliveryState::Delivered, "{delivery:?}");
     let last = delivery.last.unwrap();
     assert_eq!((last.status, last.response.as_str()), (Some(200), "thanks"));

@@ -273,7 +273,10 @@ async fn an_alert_is_mailed_whatever_is_wanted_and_whether_it_was_read_or_not() 
     .await;
     break_the_glass(&world, &cast.di).await;
     let parcels = lease_mails(&world.system).await.unwrap();
-    let alert = parcels.iter().find(|parcel| parcel.letter.subject.starts_with("Break-glass")).expect("the alert should be due immediately");
+    let alert = parcels
+        .iter()
+        .find(|parcel| parcel.letter.subject.starts_with("Break-glass"))
+        .expect("the alert should be due immediately");
     assert_eq!((alert.to_name.as_str(), &alert.letter.unsubscribe), ("Di", &None));
 }
 

@@ -258,7 +258,9 @@ async fn what_fails_for_days_is_given_up_and_can_be_tried_again_by_hand() {
     let hook = create(&world, &cast, "Hook", &["team.*"]).await.webhook;
     happen(&world, &cast.di, "night shift").await;
     give_up(&world, MOST_ATTEMPTS).await;
-    let [dead] = &list(&world, &cast, hook.id, Some(DeliveryState::Dead)).await[..] else { panic!("expected one dead delivery") };
+    let [dead] = &list(&world, &cast, hook.id, Some(DeliveryState::Dead)).await[..] else {
+        panic!("expected one dead delivery")
+    };
     assert_eq!((dead.attempts, dead.next_attempt_at), (MOST_ATTEMPTS, None));
     assert!(take(&world).await.is_empty());
     assert_eq!(webhooks::retry_dead(&world.system, &cast.di, hook.id).await.unwrap(), 1);

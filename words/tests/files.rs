@@ -89,7 +89,8 @@ fn words_in_markup(markup: TokenStream) -> impl Iterator<Item = String> {
 fn texts(name: &str) -> BTreeMap<String, Entry> {
     let of_area = |path: PathBuf| {
         let area = path.file_stem().expect("the file has no name").to_string_lossy().into_owned();
-        let entries = entries(&fs::read_to_string(&path).expect("failed to read the file")).expect("failed to parse the texts");
+        let entries =
+            entries(&fs::read_to_string(&path).expect("failed to read the file")).expect("failed to parse the texts");
         entries.into_iter().map(move |(key, entry)| (format!("{area}.{key}"), entry))
     };
     files(&root().join(name).join("words")).into_iter().flat_map(of_area).collect()
@@ -98,7 +99,8 @@ fn texts(name: &str) -> BTreeMap<String, Entry> {
 fn sources(name: &str) -> impl Iterator<Item = (PathBuf, TokenStream)> {
     let rust = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "rs");
     files(&root().join(name).join("src")).into_iter().filter(rust).map(|path| {
-        let code = fs::read_to_string(&path).expect("failed to read the file").parse().expect("failed to tokenize the file");
+        let code =
+            fs::read_to_string(&path).expect("failed to read the file").parse().expect("failed to tokenize the file");
         (path, code)
     })
 }
@@ -123,7 +125,9 @@ fn each_call(code: TokenStream, found: &mut impl FnMut(&str, TokenStream)) {
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {
-    let paths = fs::read_dir(folder).expect("failed to read the folder").map(|file| file.expect("failed to read a folder entry").path());
+    let paths = fs::read_dir(folder)
+        .expect("failed to read the folder")
+        .map(|file| file.expect("failed to read a folder entry").path());
     paths.flat_map(|path| if path.is_dir() { files(&path) } else { vec![path] }).collect()
 }
 

@@ -10,9 +10,7 @@ use crate::kit::{Fact, Facts, Notice, Tone};
 
 /// Shows the change in strength, example requests that demonstrate it, and the analysis findings for the new version.
 #[component]
-pub fn Strength(
-    comparison: ComparisonView,
-) -> impl IntoView {
+pub fn Strength(comparison: ComparisonView) -> impl IntoView {
     let ComparisonView { change, says, weaker, stronger, fields, findings, .. } = comparison;
     let (tone, title) = match change {
         Change::Same => (Tone::Neutral, t!(policies.comparison_same)),
@@ -60,9 +58,7 @@ fn WouldBeFound(findings: Vec<PolicyFinding>) -> impl IntoView {
 
 /// Lists the fields that differ between two versions, with their old and new values.
 #[component]
-pub fn FieldChanges(
-    changes: Vec<FieldChange>,
-) -> impl IntoView {
+pub fn FieldChanges(changes: Vec<FieldChange>) -> impl IntoView {
     if changes.is_empty() {
         return view! { <p class="text-muted">{t!(policies.no_field_differs)}</p> }.into_any();
     }

@@ -15,10 +15,7 @@ use crate::{form, manual, page};
 ///
 /// [`page::inside`] applies this layout to every page. The page sets its own `<Title>`.
 #[component]
-pub fn Inside(
-    viewer: Viewer,
-    children: Children,
-) -> impl IntoView {
+pub fn Inside(viewer: Viewer, children: Children) -> impl IntoView {
     let address = page::address();
     let path = address.split('?').next().unwrap_or_default().to_owned();
     let organizations = viewer.memberships.iter().map(|membership| OrganizationLink {

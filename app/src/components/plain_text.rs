@@ -16,10 +16,7 @@ const FIRST: (usize, usize) = (10, 1_200);
 /// Renders text with its line breaks, spaces and ANSI colours, and turns URLs into links. A long text is collapsed to a
 /// preview that the user can expand.
 #[component]
-pub fn PlainText(
-    #[prop(into)]
-    text: String,
-) -> impl IntoView {
+pub fn PlainText(#[prop(into)] text: String) -> impl IntoView {
     let text = settled(&text);
     let text = text.trim_end().trim_start_matches('\n');
     let (first, rest) = folded(text);

@@ -7,8 +7,7 @@ use crate::kit::{Card, CopyButton, Notice, Tone};
 /// Shows a new token or one-time link, with a copy button.
 #[component]
 pub fn ShownOnce(
-    #[prop(into)]
-    title: String,
+    #[prop(into)] title: String,
     /// A warning that tells the user what to do with the secret.
     #[prop(into)]
     text: String,

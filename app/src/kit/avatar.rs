@@ -22,8 +22,7 @@ fn hue(name: &str) -> usize {
 /// Shows a person's initials. It's hidden from screen readers, so show the name next to it.
 #[component]
 pub fn Avatar(
-    #[prop(into)]
-    name: String,
+    #[prop(into)] name: String,
     /// `avatar-sm` or `avatar-lg`.
     #[prop(into, optional)]
     class: String,
@@ -34,10 +33,7 @@ pub fn Avatar(
 
 /// Shows an avatar followed by the name.
 #[component]
-pub fn Person(
-    #[prop(into)]
-    name: String,
-) -> impl IntoView {
+pub fn Person(#[prop(into)] name: String) -> impl IntoView {
     view! { <span class="person"><Avatar name=name.clone() class="avatar-sm" /> <span>{name}</span></span> }
 }
 

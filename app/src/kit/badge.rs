@@ -7,10 +7,8 @@ use super::{Glyph, Icon, Tone, classes};
 /// Shows a status with a colour, an icon and a label.
 #[component]
 pub fn Badge(
-    #[prop(optional)]
-    tone: Tone,
-    #[prop(optional)]
-    icon: Option<Glyph>,
+    #[prop(optional)] tone: Tone,
+    #[prop(optional)] icon: Option<Glyph>,
     /// Uses the large style, for a badge next to a page title.
     #[prop(optional)]
     large: bool,
@@ -43,10 +41,8 @@ pub fn Count(
 /// Shows the name of an item such as a team, a role or a resource. With an `href`, it's a link.
 #[component]
 pub fn Chip(
-    #[prop(optional)]
-    icon: Option<Glyph>,
-    #[prop(into, optional)]
-    href: String,
+    #[prop(optional)] icon: Option<Glyph>,
+    #[prop(into, optional)] href: String,
     children: Children,
 ) -> impl IntoView {
     let content = view! { {icon.map(|glyph| view! { <Icon glyph /> })} <span>{children()}</span> };

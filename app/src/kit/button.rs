@@ -79,10 +79,8 @@ fn EnterGuard(form: String) -> impl IntoView {
 /// A button that submits its form, unless it `opens` or `closes` a dialog or menu.
 #[component]
 pub fn Button(
-    #[prop(optional)]
-    variant: Variant,
-    #[prop(optional)]
-    size: Size,
+    #[prop(optional)] variant: Variant,
+    #[prop(optional)] size: Size,
     /// An icon before the text.
     #[prop(optional)]
     icon: Option<Glyph>,
@@ -116,8 +114,7 @@ pub fn Button(
     /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    #[prop(optional)]
-    children: Option<Children>,
+    #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let class = class_of(variant, size, wide, children.is_none(), &class);
     let action = (!closes.is_empty()).then_some("hide");
@@ -146,12 +143,9 @@ pub fn Button(
 /// A link styled as a button, for navigation that changes nothing.
 #[component]
 pub fn LinkButton(
-    #[prop(into)]
-    href: String,
-    #[prop(optional)]
-    variant: Variant,
-    #[prop(optional)]
-    size: Size,
+    #[prop(into)] href: String,
+    #[prop(optional)] variant: Variant,
+    #[prop(optional)] size: Size,
     /// An icon before the text.
     #[prop(optional)]
     icon: Option<Glyph>,
@@ -164,8 +158,7 @@ pub fn LinkButton(
     /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,
-    #[prop(optional)]
-    children: Option<Children>,
+    #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let class = class_of(variant, size, wide, children.is_none(), &class);
     view! {

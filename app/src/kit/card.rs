@@ -6,21 +6,18 @@ use super::{classes, given};
 
 #[component]
 pub fn Card(
-    #[prop(into, optional)]
-    title: String,
+    #[prop(into, optional)] title: String,
     /// A sentence below the title.
     #[prop(into, optional)]
     description: String,
     /// Buttons at the end of the header.
     #[prop(optional)]
     actions: Option<AnyView>,
-    #[prop(optional)]
-    footer: Option<AnyView>,
+    #[prop(optional)] footer: Option<AnyView>,
     /// Removes the body's padding, for lists, tables and diffs.
     #[prop(optional)]
     flush: bool,
-    #[prop(into, optional)]
-    id: String,
+    #[prop(into, optional)] id: String,
     /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,

@@ -73,20 +73,16 @@ impl ChoiceLayout {
 /// A single checkbox with its label.
 #[component]
 pub fn Checkbox(
-    #[prop(into)]
-    name: String,
-    #[prop(into)]
-    label: String,
+    #[prop(into)] name: String,
+    #[prop(into)] label: String,
     /// The value submitted if the box is checked.
     #[prop(default = "true".to_owned(), into)]
     value: String,
-    #[prop(optional)]
-    checked: bool,
+    #[prop(optional)] checked: bool,
     /// Help text below the label.
     #[prop(into, optional)]
     hint: String,
-    #[prop(optional)]
-    disabled: bool,
+    #[prop(optional)] disabled: bool,
 ) -> impl IntoView {
     view! {
         <label class="choice">
@@ -102,20 +98,15 @@ pub fn CheckboxGroup(
     /// The form field's name. Use `name[]` for a server function's list argument. IDs and errors omit the brackets.
     #[prop(into)]
     name: String,
-    #[prop(into)]
-    legend: String,
+    #[prop(into)] legend: String,
     choices: Vec<Choice>,
-    #[prop(optional)]
-    selected: Vec<String>,
-    #[prop(into, optional)]
-    hint: String,
-    #[prop(into, optional)]
-    error: MaybeProp<String>,
+    #[prop(optional)] selected: Vec<String>,
+    #[prop(into, optional)] hint: String,
+    #[prop(into, optional)] error: MaybeProp<String>,
     /// Marks the group as needing at least one selection.
     #[prop(optional)]
     required: bool,
-    #[prop(optional)]
-    layout: ChoiceLayout,
+    #[prop(optional)] layout: ChoiceLayout,
 ) -> impl IntoView {
     group("checkbox", name, legend, choices, selected, hint, error, required, layout)
 }
@@ -123,21 +114,14 @@ pub fn CheckboxGroup(
 /// A group of radio buttons under one legend.
 #[component]
 pub fn RadioGroup(
-    #[prop(into)]
-    name: String,
-    #[prop(into)]
-    legend: String,
+    #[prop(into)] name: String,
+    #[prop(into)] legend: String,
     choices: Vec<Choice>,
-    #[prop(into, optional)]
-    selected: String,
-    #[prop(into, optional)]
-    hint: String,
-    #[prop(into, optional)]
-    error: MaybeProp<String>,
-    #[prop(optional)]
-    required: bool,
-    #[prop(optional)]
-    layout: ChoiceLayout,
+    #[prop(into, optional)] selected: String,
+    #[prop(into, optional)] hint: String,
+    #[prop(into, optional)] error: MaybeProp<String>,
+    #[prop(optional)] required: bool,
+    #[prop(optional)] layout: ChoiceLayout,
 ) -> impl IntoView {
     group("radio", name, legend, choices, vec![selected], hint, error, required, layout)
 }

@@ -14,8 +14,7 @@ pub fn CheckboxPairs(
     /// The first checkbox's field name, as `name[]`. IDs omit the brackets.
     #[prop(into)]
     name: String,
-    #[prop(into)]
-    legend: String,
+    #[prop(into)] legend: String,
     choices: Vec<Choice>,
     /// The values whose first checkbox is checked.
     selected: Vec<String>,
@@ -27,8 +26,7 @@ pub fn CheckboxPairs(
     second_label: String,
     /// The values whose second checkbox is checked.
     second_selected: Vec<String>,
-    #[prop(into, optional)]
-    hint: String,
+    #[prop(into, optional)] hint: String,
 ) -> impl IntoView {
     let mut options = Options::new("checkbox", name, selected, false);
     let pairs: Vec<_> = choices

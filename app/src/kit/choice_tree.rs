@@ -22,8 +22,7 @@ pub fn CheckboxTree(
     /// The form field's name, as `name[]`. IDs and errors omit the brackets.
     #[prop(into)]
     name: String,
-    #[prop(into)]
-    legend: String,
+    #[prop(into)] legend: String,
     /// The root choice, which covers all branches.
     everything: Choice,
     branches: Vec<Branch>,
@@ -31,10 +30,8 @@ pub fn CheckboxTree(
     /// The label of the toggle that expands a branch.
     #[prop(into)]
     unfold: String,
-    #[prop(into, optional)]
-    hint: String,
-    #[prop(into, optional)]
-    error: MaybeProp<String>,
+    #[prop(into, optional)] hint: String,
+    #[prop(into, optional)] error: MaybeProp<String>,
     /// Marks the tree as needing at least one selection.
     #[prop(optional)]
     required: bool,

@@ -6,17 +6,14 @@ use super::{classes, given};
 
 /// Inline code, such as a name, a digest or a key.
 #[component]
-pub fn Code(
-    children: Children,
-) -> impl IntoView {
+pub fn Code(children: Children) -> impl IntoView {
     view! { <code class="code-inline">{children()}</code> }
 }
 
 /// A code block that scrolls if it's long, also by keyboard.
 #[component]
 pub fn CodeBlock(
-    #[prop(into)]
-    text: String,
+    #[prop(into)] text: String,
     /// The accessible name.
     #[prop(into)]
     label: String,

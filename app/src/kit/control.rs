@@ -19,17 +19,13 @@ pub fn TextInput(
     /// The accessible name, for an input outside a [`Field`](super::Field).
     #[prop(into, optional)]
     label: String,
-    #[prop(into, optional)]
-    value: String,
+    #[prop(into, optional)] value: String,
     /// An example value. Don't use it in place of a label.
     #[prop(into, optional)]
     placeholder: String,
-    #[prop(into, optional)]
-    autocomplete: String,
-    #[prop(optional)]
-    required: bool,
-    #[prop(optional)]
-    autofocus: bool,
+    #[prop(into, optional)] autocomplete: String,
+    #[prop(optional)] required: bool,
+    #[prop(optional)] autofocus: bool,
     /// Uses a monospace font, for code, identifiers and digests.
     #[prop(optional)]
     mono: bool,
@@ -63,10 +59,7 @@ pub fn TextInput(
 /// It's deliberately a text input. Browsers submit nothing for an unparsable `type="number"`, so the server would treat
 /// it as empty instead of reporting an error.
 #[component]
-pub fn NumberInput(
-    #[prop(into, optional)]
-    value: String,
-) -> impl IntoView {
+pub fn NumberInput(#[prop(into, optional)] value: String) -> impl IntoView {
     view! { <TextInput value attr:inputmode="numeric" autocomplete="off" /> }
 }
 
@@ -82,16 +75,14 @@ pub fn TextArea(
     /// The accessible name, for a text area outside a [`Field`](super::Field).
     #[prop(into, optional)]
     label: String,
-    #[prop(into, optional)]
-    value: String,
+    #[prop(into, optional)] value: String,
     /// An example value. Don't use it in place of a label.
     #[prop(into, optional)]
     placeholder: String,
     /// The initial height in lines.
     #[prop(default = 3)]
     rows: u32,
-    #[prop(optional)]
-    required: bool,
+    #[prop(optional)] required: bool,
     /// Uses a monospace font and disables spell checking, for manifests, diffs and JSON.
     #[prop(optional)]
     mono: bool,
@@ -126,13 +117,11 @@ pub fn TextArea(
 /// The search field of a list.
 #[component]
 pub fn SearchInput(
-    #[prop(default = "q".to_owned(), into)]
-    name: String,
+    #[prop(default = "q".to_owned(), into)] name: String,
     /// The accessible name, also used as the placeholder.
     #[prop(into)]
     label: String,
-    #[prop(into, optional)]
-    value: String,
+    #[prop(into, optional)] value: String,
 ) -> impl IntoView {
     view! {
         <div class="search">

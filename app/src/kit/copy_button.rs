@@ -7,10 +7,7 @@ use super::{Glyph, Icon, Script};
 
 /// Copies `text` to the clipboard. Disabled without JavaScript.
 #[component]
-pub fn CopyButton(
-    text: String,
-    label: String,
-) -> impl IntoView {
+pub fn CopyButton(text: String, label: String) -> impl IntoView {
     view! {
         <copy-button
             text=text

@@ -7,8 +7,7 @@ use super::{Glyph, Icon, classes};
 /// A summary line that expands to show more content.
 #[component]
 pub fn Disclosure(
-    #[prop(into)]
-    summary: String,
+    #[prop(into)] summary: String,
     /// Whether the section starts expanded.
     #[prop(optional)]
     open: bool,

@@ -8,8 +8,7 @@ use super::{Glyph, Icon, given};
 #[component]
 pub fn EmptyState(
     icon: Glyph,
-    #[prop(into)]
-    title: String,
+    #[prop(into)] title: String,
     /// The explanation below the title.
     #[prop(into, optional)]
     text: String,

@@ -16,11 +16,7 @@ pub fn Facts(
 
 /// A term and its value in a [`Facts`] list.
 #[component]
-pub fn Fact(
-    #[prop(into)]
-    term: String,
-    children: Children,
-) -> impl IntoView {
+pub fn Fact(#[prop(into)] term: String, children: Children) -> impl IntoView {
     view! {
         <div>
             <dt>{term}</dt>

@@ -47,10 +47,8 @@ pub(crate) fn described_by(id: &str, has_hint: bool, error: MaybeProp<String>) -
 /// Wraps a control with a label, a hint and an error. The control reads its ID, name and error from the context.
 #[component]
 pub fn Field(
-    #[prop(into)]
-    name: String,
-    #[prop(into)]
-    label: String,
+    #[prop(into)] name: String,
+    #[prop(into)] label: String,
     /// The control's ID. Defaults to the name, so set it if the name occurs twice on the page.
     #[prop(into, optional)]
     id: String,
@@ -60,8 +58,7 @@ pub fn Field(
     /// The error message, as a string, an `Option` or a signal.
     #[prop(into, optional)]
     error: MaybeProp<String>,
-    #[prop(optional)]
-    required: bool,
+    #[prop(optional)] required: bool,
     /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,

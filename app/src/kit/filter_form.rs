@@ -41,9 +41,7 @@ impl ActiveFilter {
 
 /// Shows an active filter as a link that removes it.
 #[component]
-pub fn FilterChip(
-    filter: ActiveFilter,
-) -> impl IntoView {
+pub fn FilterChip(filter: ActiveFilter) -> impl IntoView {
     view! {
         <li>
             <a class="chip" href=filter.without>

@@ -7,8 +7,7 @@ use super::{classes, given};
 /// A POST form. Browser validation is off, because the server validates and shows errors next to the fields.
 #[component]
 pub fn Form(
-    #[prop(into)]
-    action: String,
+    #[prop(into)] action: String,
     /// The form's ID, for a submit button outside it.
     #[prop(into, optional)]
     id: String,
@@ -30,16 +29,12 @@ pub fn Form(
 
 /// Places fields side by side if there is room.
 #[component]
-pub fn FormRow(
-    children: Children,
-) -> impl IntoView {
+pub fn FormRow(children: Children) -> impl IntoView {
     view! { <div class="form-row">{children()}</div> }
 }
 
 /// The buttons at the end of a form. Put the primary button first.
 #[component]
-pub fn FormFooter(
-    children: Children,
-) -> impl IntoView {
+pub fn FormFooter(children: Children) -> impl IntoView {
     view! { <div class="form-footer">{children()}</div> }
 }

@@ -37,8 +37,7 @@ pub fn Menu(
 /// An item of a [`Menu`]. With an `href` it's a link, and otherwise a button that submits the surrounding form.
 #[component]
 pub fn MenuItem(
-    #[prop(into, optional)]
-    href: String,
+    #[prop(into, optional)] href: String,
     /// The name of the form field that the item submits.
     #[prop(into, optional)]
     name: String,

@@ -23,14 +23,12 @@ pub fn Notice(
     /// Overrides the tone's icon.
     #[prop(optional)]
     icon: Option<Glyph>,
-    #[prop(into, optional)]
-    title: String,
+    #[prop(into, optional)] title: String,
     /// Marks the notice as the result of the user's last action, so that screen readers announce it. It also takes the
     /// focus on page load, because screen readers don't announce a live region's initial content.
     #[prop(optional)]
     live: bool,
-    #[prop(optional)]
-    children: Option<Children>,
+    #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let role = live.then_some(if tone == Tone::Danger { "alert" } else { "status" });
     view! {

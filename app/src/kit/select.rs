@@ -18,13 +18,11 @@ pub fn Select(
     label: String,
     /// Choices of the same group must be adjacent.
     choices: Vec<Choice>,
-    #[prop(into, optional)]
-    selected: String,
+    #[prop(into, optional)] selected: String,
     /// The label of an empty first option, such as "Any project".
     #[prop(into, optional)]
     blank: String,
-    #[prop(optional)]
-    required: bool,
+    #[prop(optional)] required: bool,
     /// Additional CSS classes.
     #[prop(into, optional)]
     class: String,

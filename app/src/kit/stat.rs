@@ -7,10 +7,8 @@ use super::given;
 /// Shows a metric's label and value, with an optional note.
 #[component]
 pub fn Stat(
-    #[prop(into)]
-    label: String,
-    #[prop(into)]
-    value: String,
+    #[prop(into)] label: String,
+    #[prop(into)] value: String,
     /// A short explanation below the value.
     #[prop(into, optional)]
     note: String,

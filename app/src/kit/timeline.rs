@@ -20,8 +20,7 @@ pub fn TimelineItem(
     #[prop(into, optional)]
     id: String,
     icon: Glyph,
-    #[prop(optional)]
-    tone: Tone,
+    #[prop(optional)] tone: Tone,
     /// The event's description. Names in it should be links or `<strong>`.
     sentence: AnyView,
     /// The event's [`Time`](super::Time).

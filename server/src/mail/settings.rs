@@ -30,10 +30,7 @@ pub enum BadMail {
     #[error("{}", t!(settings.mail_url_invalid, why = .0))]
     Server(String),
     #[error("{}", t!(settings.mail_password_unreadable, file = .file.display(), why = .why))]
-    Password {
-        file: PathBuf,
-        why: String,
-    },
+    Password { file: PathBuf, why: String },
 }
 
 impl Mailing {

@@ -147,7 +147,10 @@ async fn download(
 /// complete one.
 fn body(start: Option<Bytes>, export: Export) -> Body {
     let rows = stream::try_unfold(export, async |mut export: Export| {
-        let bytes = export.next().await.inspect_err(|error| tracing::error!(%error, "failed to stream a break-glass export"))?;
+        let bytes = export
+            .next()
+            .await
+            .inspect_err(|error| tracing::error!(%error, "failed to stream a break-glass export"))?;
         Ok::<_, service::Error>(bytes.map(|bytes| (Bytes::from(bytes), export)))
     });
     Body::from_stream(stream::iter(start.map(Ok)).chain(rows))

@@ -150,7 +150,8 @@ pub(crate) async fn write_changes(tx: &Tx, by: &ChangeAuthor, applied: &Applied)
 }
 
 async fn write_change(tx: &Tx, by: &ChangeAuthor, change: &Change) -> Result<(), Error> {
-    let saved_by = || by.actor.member_id().ok_or_else(|| Error::internal("the author of a policy version is not a member"));
+    let saved_by =
+        || by.actor.member_id().ok_or_else(|| Error::internal("the author of a policy version is not a member"));
     match change {
         Change::Create { policy, template } => {
             policies::insert(tx, by.organization, *policy, template, saved_by()?, by.at).await

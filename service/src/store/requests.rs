@@ -94,8 +94,10 @@ pub(super) async fn of_row(tx: &Tx, row: requests::Model, now: Timestamp) -> Res
     let (organization, version) = (OrganizationId(row.organization_id), row.version);
     let (related, attached) = related::of_one(tx, &row, now).await?;
     let related = BTreeMap::from([(row.id, related)]);
-    let request =
-        complete(tx, vec![row], related).await?.pop().ok_or_else(|| Error::internal("failed to build a request from its row"))?;
+    let request = complete(tx, vec![row], related)
+        .await?
+        .pop()
+        .ok_or_else(|| Error::internal("failed to build a request from its row"))?;
     Ok(LoadedRequest { request, organization, attached, version, acting: Acting::default() })
 }
 

@@ -155,7 +155,8 @@ impl Tx {
             drop(transaction);
             turn.end(changed).await?;
         } else {
-            let transaction = Arc::into_inner(transaction).ok_or_else(|| Error::internal("failed to commit: the transaction is still in use"))?;
+            let transaction = Arc::into_inner(transaction)
+                .ok_or_else(|| Error::internal("failed to commit: the transaction is still in use"))?;
             run_to_completion(async move {
                 let committed = transaction.commit().await;
                 committed.map(|()| changed.into_iter().for_each(|organization| changes.committed(organization)))

@@ -46,7 +46,8 @@ impl Database {
                 let template =
                     template.map(|template| format!(" TEMPLATE {template} STRATEGY FILE_COPY")).unwrap_or_default();
                 run(&administration, &format!("CREATE DATABASE {name}{template}")).await;
-                let (server, _) = administration.rsplit_once('/').expect("TEST_DATABASE_URL must end with a database name");
+                let (server, _) =
+                    administration.rsplit_once('/').expect("TEST_DATABASE_URL must end with a database name");
                 Self { url: format!("{server}/{name}"), place: Place::Server { administration, name } }
             }
             None => {

@@ -9,9 +9,7 @@ use crate::server_functions::accounts::MailNewLogins;
 
 /// Buttons to turn the login alerts on or off.
 #[component]
-pub fn NewLoginsCard(
-    wanted: bool,
-) -> impl IntoView {
+pub fn NewLoginsCard(wanted: bool) -> impl IntoView {
     let choices: Vec<_> = [(true, t!(account.new_logins_on)), (false, t!(account.new_logins_off))]
         .into_iter()
         .map(|(choice, label)| {

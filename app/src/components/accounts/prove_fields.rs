@@ -18,8 +18,7 @@ pub fn ProveFields(
     /// The kinds of second factor that the user has.
     ways: Ways,
     form: Typed,
-    #[prop(optional)]
-    autofocus: bool,
+    #[prop(optional)] autofocus: bool,
 ) -> impl IntoView {
     let hint = match ways {
         Ways { code: true, passkey: false } => t!(second_factor.hint_app),

@@ -14,10 +14,7 @@ use crate::kit::{Card, Code, Fact, Facts};
 
 /// Lists the requested session's actions, scope, duration and tokens. Renders nothing for other kinds of request.
 #[component]
-pub fn RequestedSession(
-    request: RequestView,
-    payload: Option<Payload>,
-) -> impl IntoView {
+pub fn RequestedSession(request: RequestView, payload: Option<Payload>) -> impl IntoView {
     let SessionPayload { actions, scope, minutes, tokens } = SessionPayload::read(request.action, &payload?)?;
     let actions = actions.into_iter().map(|action| {
         view! { <li>{actions::name(action)} " " <Code>{action.to_string()}</Code></li> }

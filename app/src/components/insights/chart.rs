@@ -24,10 +24,7 @@ pub struct Step {
 
 /// A titled column chart. Each column links to its requests and has a text description.
 #[component]
-pub fn Chart(
-    title: &'static str,
-    steps: Vec<Step>,
-) -> impl IntoView {
+pub fn Chart(title: &'static str, steps: Vec<Step>) -> impl IntoView {
     let slowest = steps.iter().filter_map(|step| step.length).map(|length| length.p90_seconds).max();
     let most = slowest.unwrap_or_default();
     let class = if steps.len() >= MANY { "chart-steps chart-many" } else { "chart-steps" };

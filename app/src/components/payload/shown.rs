@@ -47,9 +47,7 @@ pub struct Shown {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Body {
     /// The old and the new text have the same content.
-    Same {
-        layout: bool,
-    },
+    Same { layout: bool },
     /// A single text.
     Lines(Vec<Line>),
     /// A diff.

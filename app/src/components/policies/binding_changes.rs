@@ -98,12 +98,10 @@ fn Question(
 /// The reason field. Changing the policies that protect an environment can itself require approval.
 #[component]
 pub(super) fn Reason(
-    #[prop(into)]
-    id: String,
+    #[prop(into)] id: String,
     /// The previously submitted value.
     typed: String,
-    #[prop(optional_no_strip)]
-    error: Option<String>,
+    #[prop(optional_no_strip)] error: Option<String>,
 ) -> impl IntoView {
     view! {
         <Field

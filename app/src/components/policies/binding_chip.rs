@@ -32,10 +32,7 @@ fn capital_of(binding: &BindingView) -> String {
 
 /// Shows a policy's bindings sorted by level and name, or a warning if it has none.
 #[component]
-pub fn BindingChips(
-    bindings: Vec<BindingView>,
-    organization: OrganizationId,
-) -> impl IntoView {
+pub fn BindingChips(bindings: Vec<BindingView>, organization: OrganizationId) -> impl IntoView {
     if bindings.is_empty() {
         return view! { <Badge plain=true tone=Tone::Warn icon=Glyph::TriangleAlert>{t!(bindings.not_in_use)}</Badge> }
             .into_any();

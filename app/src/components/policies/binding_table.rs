@@ -59,9 +59,7 @@ pub fn BindingTable(
 
 /// Shows whether a binding is enforced or in test mode.
 #[component]
-pub fn ModeBadge(
-    mode: Mode,
-) -> impl IntoView {
+pub fn ModeBadge(mode: Mode) -> impl IntoView {
     match mode {
         Mode::Enforce => {
             view! { <Badge plain=true tone=Tone::Ok icon=Glyph::Lock>{t!(bindings.enforced)}</Badge> }.into_any()

@@ -36,9 +36,7 @@ pub fn CompareForm(
 
 /// Shows the fields that differ between two versions, and whether the policy got weaker or stronger.
 #[component]
-pub fn Compared(
-    comparison: ComparisonView,
-) -> impl IntoView {
+pub fn Compared(comparison: ComparisonView) -> impl IntoView {
     let title = match comparison.to {
         Some(to) => t!(policies.compared_versions, from = comparison.from, to),
         None => t!(policies.compared_with_draft, from = comparison.from),

@@ -49,9 +49,7 @@ fn line(flaw: PolicyFlaw, policies: Vec<(String, String)>) -> impl IntoView {
 
 /// Shows one policy's findings, one line each, for use in lists.
 #[component]
-pub fn FindingLines(
-    findings: Vec<PolicyFinding>,
-) -> impl IntoView {
+pub fn FindingLines(findings: Vec<PolicyFinding>) -> impl IntoView {
     findings
         .into_iter()
         .map(|finding| {
@@ -67,9 +65,7 @@ pub fn FindingLines(
 
 /// Shows one policy's findings as notices, with advice on how to fix each.
 #[component]
-pub fn FindingNotices(
-    findings: Vec<PolicyFinding>,
-) -> impl IntoView {
+pub fn FindingNotices(findings: Vec<PolicyFinding>) -> impl IntoView {
     findings
         .into_iter()
         .map(|finding| {

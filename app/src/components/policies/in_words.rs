@@ -11,9 +11,7 @@ use crate::kit::{Chip, Fact, Facts, Notice, Tone};
 
 /// Lists a policy's actions, quorum, approvers and conditions.
 #[component]
-pub fn InWords(
-    policy: PolicyView,
-) -> impl IntoView {
+pub fn InWords(policy: PolicyView) -> impl IntoView {
     let body = policy.body;
     let actions = if body.actions.is_empty() {
         capital(&every_action_but(&body.except_actions, &actions::known())).into_any()

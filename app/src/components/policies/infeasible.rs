@@ -14,8 +14,7 @@ pub fn Infeasible(
     reasons: Vec<String>,
     /// Sentences that name the requesters whose requests can't be approved, although other requests can.
     in_vain: Vec<String>,
-    #[prop(optional)]
-    can_invite: bool,
+    #[prop(optional)] can_invite: bool,
 ) -> impl IntoView {
     let invite = move || {
         can_invite

@@ -14,9 +14,7 @@ const PHRASE: &str = t!(policies.lockout_phrase);
 /// If the form was refused because no one could undo the change, explains the lockout and asks for the confirmation
 /// phrase. Otherwise renders nothing.
 #[component]
-pub fn LockedOut(
-    form: Filled,
-) -> impl IntoView {
+pub fn LockedOut(form: Filled) -> impl IntoView {
     let typed = form.value("understood", "");
     // Show an error if the user already saw the warning and typed something else. Never prefill the correct phrase,
     // because the impact can have changed since then.

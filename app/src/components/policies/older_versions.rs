@@ -13,10 +13,7 @@ pub fn on_older_versions(count: u64) -> Option<String> {
 
 /// Shows the number of such requests, with a link to them. Renders nothing if `count` is zero.
 #[component]
-pub fn OlderVersions(
-    id: TemplateId,
-    count: u64,
-) -> impl IntoView {
+pub fn OlderVersions(id: TemplateId, count: u64) -> impl IntoView {
     on_older_versions(count).map(|says| {
         let href = format!("/approvals?view=pending&policy={id}");
         view! {

@@ -11,10 +11,7 @@ use crate::server_functions::policies::restore::RestorePolicy;
 
 /// The dialog's id is `restore-<version>`. Pass that id to a button's `opens` prop.
 #[component]
-pub fn RestoreDialog(
-    restorable: Restorable,
-    version: u32,
-) -> impl IntoView {
+pub fn RestoreDialog(restorable: Restorable, version: u32) -> impl IntoView {
     let Restorable { id, bound } = restorable;
     let dialog = format!("restore-{version}");
     let typed = form::of_row::<RestorePolicy>("version", &version.to_string());

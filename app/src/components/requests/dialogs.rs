@@ -15,10 +15,7 @@ pub const CANCEL: &str = "cancel";
 
 /// Asks for confirmation and an optional reason.
 #[component]
-pub fn CancelDialog(
-    request: RequestView,
-    form: Filled,
-) -> impl IntoView {
+pub fn CancelDialog(request: RequestView, form: Filled) -> impl IntoView {
     let consequence = match request.state {
         StateName::Approved => t!(request.cancel_approved_text),
         _ => t!(request.cancel_pending_text),

@@ -8,8 +8,7 @@ use crate::kit::{Glyph, Icon};
 #[component]
 pub fn Fold(
     title: &'static str,
-    #[prop(into, optional)]
-    id: String,
+    #[prop(into, optional)] id: String,
     /// Whether the card starts expanded.
     #[prop(optional)]
     open: bool,

@@ -12,10 +12,7 @@ use crate::server_functions::requests::ReevaluateRequest;
 /// Lists a pending request's policies that have a newer version, with a button to re-evaluate it. Renders nothing if
 /// all policies are current.
 #[component]
-pub fn NewerVersions(
-    request: RequestView,
-    may: bool,
-) -> impl IntoView {
+pub fn NewerVersions(request: RequestView, may: bool) -> impl IntoView {
     let newer: Vec<_> = request
         .policies
         .iter()

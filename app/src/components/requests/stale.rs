@@ -15,11 +15,7 @@ use crate::server_functions::requests::NudgeRequest;
 /// Offers to nudge the approvers, or to cancel and resubmit. Renders nothing unless the request is stale and the user
 /// is responsible for it.
 #[component]
-pub fn StaleCard(
-    request: RequestView,
-    may_open: bool,
-    moment: Moment,
-) -> impl IntoView {
+pub fn StaleCard(request: RequestView, may_open: bool, moment: Moment) -> impl IntoView {
     let nudge = request.nudge.clone().filter(|_| request.stale)?;
     let last = nudge.last.map(|last| {
         view! { <p class="text-sm text-muted">{rich!(request.last_nudged, when = moment.ago(last))}</p> }

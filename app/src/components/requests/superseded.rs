@@ -36,9 +36,7 @@ pub fn SupersededChoice(
 
 /// Links to the newer request, for users who can't review the superseded one.
 #[component]
-pub fn SupersededNotice(
-    newer: RequestRef,
-) -> impl IntoView {
+pub fn SupersededNotice(newer: RequestRef) -> impl IntoView {
     view! { <Notice tone=Tone::Warn icon=Glyph::Layers>{replaced_by(&newer)}</Notice> }
 }
 

@@ -56,9 +56,7 @@ fn listed(lead: &'static str, mut things: Vec<(String, String, Vec<String>)>) ->
 /// Lists the impact of a form that needs confirmation, with a checkbox to confirm it. Renders nothing if `impact` is
 /// `None`.
 #[component]
-pub fn ConfirmImpact(
-    impact: Option<Impact>,
-) -> impl IntoView {
+pub fn ConfirmImpact(impact: Option<Impact>) -> impl IntoView {
     impact.map(|impact| {
         let (seen, title) = (impact.digest().to_string(), heading(&impact));
         let label = if impact.blocks() { t!(impact.confirm_anyway) } else { t!(impact.confirm) };

@@ -33,8 +33,7 @@ pub fn Frame(
     #[prop(optional)]
     bar: Option<AnyView>,
     me: Me,
-    #[prop(optional)]
-    theme: Theme,
+    #[prop(optional)] theme: Theme,
     /// The result of the user's last action.
     #[prop(optional_no_strip)]
     flash: Option<Flash>,

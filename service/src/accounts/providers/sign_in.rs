@@ -202,7 +202,9 @@ async fn known_login(
     let change = if link.email == known.email { LinkChange::None } else { LinkChange::NewAddress };
     lock_organizations(tx, provider, known.login, change).await?;
     providers::used(tx, &link).await?;
-    let login = logins::find(tx, known.login).await?.ok_or_else(|| Error::internal("failed to find the login of a provider link"))?;
+    let login = logins::find(tx, known.login)
+        .await?
+        .ok_or_else(|| Error::internal("failed to find the login of a provider link"))?;
     Ok((login, change))
 }
 

@@ -101,7 +101,11 @@ pub async fn end_if_due(
 ///
 /// Fails with [`Error::Conflict`] if the end is already recorded.
 pub async fn end(tx: &Tx, organization: OrganizationId, step: &Step) -> Result<(), Error> {
-    let end = step.session.end.as_ref().ok_or_else(|| Error::internal("failed to end a break-glass session: it has no end time"))?;
+    let end = step
+        .session
+        .end
+        .as_ref()
+        .ok_or_else(|| Error::internal("failed to end a break-glass session: it has no end time"))?;
     let changed = rows::Entity::update_many()
         .col_expr(C::EndedAt, Expr::value(end.at))
         .col_expr(C::ReviewDueAt, Expr::value(end.review_due))

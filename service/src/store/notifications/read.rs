@@ -186,7 +186,8 @@ fn view(
 ) -> Result<(NotificationView, Option<&'static str>, Option<String>), Error> {
     let own = request.requester_id == caller.member.0;
     let request = notified(system, request)?;
-    let kind: NotificationKind = row.kind.parse().map_err(|()| Error::internal("a stored notification has an unknown kind"))?;
+    let kind: NotificationKind =
+        row.kind.parse().map_err(|()| Error::internal("a stored notification has an unknown kind"))?;
     let notice = Notice {
         kind,
         own,

@@ -13,10 +13,7 @@ const LEVELS_MOST: usize = 24;
 
 /// Renders lines, with indented lines in a collapsible block under their parent.
 #[component]
-pub fn Lines(
-    lines: Vec<Line>,
-    reading: Reading,
-) -> impl IntoView {
+pub fn Lines(lines: Vec<Line>, reading: Reading) -> impl IntoView {
     let whole = 0..lines.len();
     let views = within(&lines, whole, 0, &reading);
     view! { <div class="lines">{views}</div> }

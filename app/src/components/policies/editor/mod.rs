@@ -95,8 +95,7 @@ pub fn Editor(
     /// The names of the resources that the edited policy is bound to.
     #[prop(optional)]
     bound: Vec<String>,
-    #[prop(optional)]
-    start: Start,
+    #[prop(optional)] start: Start,
     /// The draft's comparison with the current version and its findings, if the submission had changes.
     #[prop(optional_no_strip)]
     comparison: Option<ComparisonView>,

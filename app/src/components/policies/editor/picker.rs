@@ -68,8 +68,7 @@ pub(super) fn Picker(
     legend: &'static str,
     kind: Kind,
     chosen: Vec<Chosen>,
-    #[prop(into)]
-    hint: String,
+    #[prop(into)] hint: String,
 ) -> impl IntoView {
     let error: MaybeProp<String> = form.error(name).into();
     let boxes: Vec<_> = chosen

@@ -32,9 +32,7 @@ pub(super) fn LivePreview(
 /// The preview fragment that `public/server-preview.js` fetches. If the form is invalid, the script uses only the
 /// remarks.
 #[component]
-pub fn PreviewAnswer(
-    draft: Draft,
-) -> impl IntoView {
+pub fn PreviewAnswer(draft: Draft) -> impl IntoView {
     let stale = Signal::stored(draft.preview.is_none());
     let draft = Signal::stored(draft);
     let button = preview_button(FORM.to_owned(), Signal::stored(false));

@@ -47,10 +47,10 @@ impl WebhookBody {
         let endpoint = Endpoint::check("url", &self.url, allow);
         let events = EventFilter::parse("events", &self.events);
         let format = self.format.unwrap_or_default();
-        if self.cdevents.is_some() && format != Format::Standard {
+        if self.cdevents.is_some() && format.is_chat() {
             errors.add("cdevents", t!(webhooks.standard_format_only));
         }
-        if self.chat.is_some() && format != Format::Slack {
+        if self.chat.is_some() && !format.is_chat() {
             errors.add("chat", t!(webhooks.slack_format_only));
         }
         match (endpoint, events) {

@@ -14,6 +14,7 @@ mod break_glass_plans;
 mod carried_out;
 mod changes;
 mod confirmation;
+mod conventions;
 mod delegations;
 mod directory;
 mod erasure;

@@ -13,7 +13,7 @@ use crate::Timestamp;
 use crate::evaluation::Looks;
 use crate::facts::Facts;
 use crate::ids::TemplateId;
-use crate::policy::{Place, Policy, Scope, Template, UnknownTrigger};
+use crate::policy::{Conditions, Place, Policy, Scope, Template, UnknownTrigger};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -262,13 +262,22 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
         }
     }
     let Some(cell) = space.first(&both) else { return Found::None };
-    let reason = |half: &Half| half.template.conditions.require_reason;
+    // The cells of the space cover the ignored conditions.
+    let Conditions {
+        environments: _,
+        labels: _,
+        weekdays: _,
+        hours: _,
+        timezone: _,
+        time_match: _,
+        require_reason,
+        unknown_trigger,
+    } = strict.template.conditions;
     let delegates = |half: &Half| half.template.allow_delegates;
-    let unknown_trigger = |half: &Half| half.template.conditions.unknown_trigger;
     // Step-up discards unconfirmed approvals, which doesn't matter if the quorum is empty.
     let stops_unconfirmed = strict.template.require_step_up && !quorum.asks_for_nothing();
     match &lenient.side.easiest {
-        Some(approvals) if reason(strict) && !reason(lenient) => {
+        Some(approvals) if require_reason && !lenient.template.conditions.require_reason => {
             let case = Case { approvals: approvals.clone(), without_reason: true, ..Case::default() };
             gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
@@ -276,8 +285,8 @@ fn let_through(lenient: &Half, strict: &Half, space: &Space, facts: &Facts, look
             let case = Case { approvals: approvals.clone(), unconfirmed: true, ..Case::default() };
             gap(cell, case, t!(analysis.allows), t!(analysis.blocks).to_owned())
         }
-        Some(approvals) if !UnknownTrigger::covers(unknown_trigger(lenient), unknown_trigger(strict)) => {
-            let job = match unknown_trigger(strict) {
+        Some(approvals) if !UnknownTrigger::covers(lenient.template.conditions.unknown_trigger, unknown_trigger) => {
+            let job = match unknown_trigger {
                 Some(UnknownTrigger::BlockUnproved) => t!(analysis.job_without_token),
                 _ => t!(analysis.job_of_unknown_starter),
             };

@@ -41,7 +41,7 @@ pub(super) struct Teller<'a> {
 impl<'a> Teller<'a> {
     /// Uses the time zone of the first version that has a time condition.
     pub(super) fn new(facts: &'a Facts, directory: &'a Directory, old: &'a Template, new: &'a Template) -> Self {
-        let timed = |conditions: &&Conditions| !conditions.weekdays.is_empty() || conditions.hours.is_some();
+        let timed = |conditions: &&Conditions| conditions.limits_time();
         let conditions = [&old.conditions, &new.conditions];
         let looks = conditions.into_iter().find(timed);
         let zone = looks.map(|conditions| conditions.zone(facts.settings.timezone));

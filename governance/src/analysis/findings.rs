@@ -243,14 +243,23 @@ fn superfluous(index: usize, all: &[Looked], space: &Space, facts: &Facts, looks
 /// Whether `shadow` covers every request that `shadowed` enforces, and is at least as strict on them. An unsatisfiable
 /// policy shadows nothing, because it's going to be fixed.
 fn shadows(shadow: &Looked, one: &Looked, space: &Space, facts: &Facts, looks: &Looks) -> bool {
-    let reason = |looked: &Looked| looked.policy.template.conditions.require_reason;
+    // The cells of the space cover the ignored conditions.
+    let Conditions {
+        environments: _,
+        labels: _,
+        weekdays: _,
+        hours: _,
+        timezone: _,
+        time_match: _,
+        require_reason,
+        unknown_trigger,
+    } = shadow.policy.template.conditions;
     let step_up = |looked: &Looked| looked.policy.template.require_step_up;
     let delegates = |looked: &Looked| looked.policy.template.allow_delegates;
-    let unknown_trigger = |looked: &Looked| looked.policy.template.conditions.unknown_trigger;
-    (reason(shadow) || !reason(one))
+    (require_reason || !one.policy.template.conditions.require_reason)
         && (step_up(shadow) || !step_up(one) || one.policy.template.quorum.asks_for_nothing())
         && (delegates(one) || !delegates(shadow))
-        && UnknownTrigger::covers(unknown_trigger(shadow), unknown_trigger(one))
+        && UnknownTrigger::covers(unknown_trigger, one.policy.template.conditions.unknown_trigger)
         && holds_wherever(&shadow.policy.template.conditions, &one.policy.template.conditions)
         && space.first_outside(&one.gates, &shadow.gates).is_none()
         && !looks.spent()

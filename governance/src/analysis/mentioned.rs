@@ -22,8 +22,18 @@ impl Mentioned {
     pub(super) fn by<'t>(all: impl IntoIterator<Item = &'t Conditions>) -> Self {
         let mut mentioned = Self::default();
         for conditions in all {
+            let Conditions {
+                environments: _,
+                labels,
+                weekdays: _,
+                hours: _,
+                timezone: _,
+                time_match: _,
+                require_reason: _,
+                unknown_trigger: _,
+            } = conditions;
             mentioned.names.extend(conditions.environment_keys());
-            for (label, values) in conditions.labels.iter() {
+            for (label, values) in labels.iter() {
                 mentioned.labels.entry(key(label)).or_default().extend(values.iter().map(|value| key(value)));
             }
         }

@@ -60,7 +60,7 @@ impl<'a> Space<'a> {
         organization_zone: Tz,
         now: Timestamp,
     ) -> Self {
-        let timed = |conditions: &&Conditions| !conditions.weekdays.is_empty() || conditions.hours.is_some();
+        let timed = |conditions: &&Conditions| conditions.limits_time();
         let conditions = templates.map(|template| &template.conditions);
         let zones = conditions.clone().filter(timed).map(|conditions| conditions.zone(organization_zone));
         let zones: BTreeMap<&str, Tz> = zones.map(|zone| (zone.name(), zone)).collect();

@@ -155,6 +155,9 @@ pub enum TimeMatch {
 }
 
 /// The conditions of a policy. All must match, and an absent condition matches everything.
+///
+/// Code that compares, describes or converts conditions destructures them without `..`. So a new field is a compile error wherever
+/// it needs a decision, and can't make a weaker policy look the same.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Conditions {
@@ -215,7 +218,22 @@ impl UnknownTrigger {
 impl Conditions {
     /// Whether no condition restricts when the policy applies.
     pub fn always(&self) -> bool {
-        self.environments.is_empty() && self.labels.is_empty() && self.weekdays.is_empty() && self.hours.is_none()
+        !self.limits_targets() && !self.limits_time()
+    }
+
+    /// Whether there's a weekday or hour condition.
+    pub fn limits_time(&self) -> bool {
+        let Self {
+            environments: _,
+            labels: _,
+            weekdays,
+            hours,
+            timezone: _,
+            time_match: _,
+            require_reason: _,
+            unknown_trigger: _,
+        } = self;
+        !weekdays.is_empty() || hours.is_some()
     }
 
     /// Returns the time zone for weekdays and hours.
@@ -252,7 +270,17 @@ impl Conditions {
 
     /// Whether there's an environment or label condition.
     pub fn limits_targets(&self) -> bool {
-        !self.environments.is_empty() || !self.labels.is_empty()
+        let Self {
+            environments,
+            labels,
+            weekdays: _,
+            hours: _,
+            timezone: _,
+            time_match: _,
+            require_reason: _,
+            unknown_trigger: _,
+        } = self;
+        !environments.is_empty() || !labels.is_empty()
     }
 
     /// Whether the environment condition matches this environment name. Pass `None` for a target without an

@@ -174,7 +174,8 @@ impl PolicyBody {
     /// Converts a template to the input format, with members and teams as IDs and org roles as names.
     pub fn of(template: &Template, roster: &Roster) -> Self {
         let role_names = |ids: &BTreeSet<_>| ids.iter().map(|id| roster.role_name(*id).to_owned()).collect();
-        let conditions = &template.conditions;
+        let Conditions { environments, labels, weekdays, hours, timezone, time_match, require_reason, unknown_trigger } =
+            &template.conditions;
         Self {
             name: template.name.clone(),
             description: template.description.clone(),
@@ -194,15 +195,15 @@ impl PolicyBody {
                 required_org_roles: role_names(&template.quorum.required_org_roles),
             },
             conditions: ConditionsBody {
-                environments: conditions.environments.iter().cloned().collect(),
-                labels: conditions.labels.written(),
-                weekdays: conditions.weekdays.iter().map(|day| day.word().to_owned()).collect(),
-                start_hour: conditions.hours.map(|hours| hours.start().into()),
-                end_hour: conditions.hours.map(|hours| hours.end().into()),
-                timezone: conditions.timezone.map(|zone| zone.name().to_owned()),
-                time_match: (conditions.time_match == TimeMatch::Any).then(|| "any".to_owned()),
-                require_reason: conditions.require_reason,
-                unknown_trigger: conditions.unknown_trigger.map(|asked| asked.word().to_owned()),
+                environments: environments.iter().cloned().collect(),
+                labels: labels.written(),
+                weekdays: weekdays.iter().map(|day| day.word().to_owned()).collect(),
+                start_hour: hours.map(|hours| hours.start().into()),
+                end_hour: hours.map(|hours| hours.end().into()),
+                timezone: timezone.map(|zone| zone.name().to_owned()),
+                time_match: (*time_match == TimeMatch::Any).then(|| "any".to_owned()),
+                require_reason: *require_reason,
+                unknown_trigger: unknown_trigger.map(|asked| asked.word().to_owned()),
             },
             requester_can_approve: template.requester_can_approve,
             require_step_up: template.require_step_up,

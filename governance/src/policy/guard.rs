@@ -118,7 +118,7 @@ impl PolicySet {
             self.guarded(targets(directory), directory).flat_map(|(_, held)| held).map(|policy| policy.id).collect();
         let tied = |policy: &&Policy| {
             let conditions = &policy.template.conditions;
-            let timed = !conditions.weekdays.is_empty() || conditions.hours.is_some();
+            let timed = conditions.limits_time();
             timed && conditions.timezone.is_none() && held.contains(&policy.id)
         };
         self.policies.iter().filter(tied).map(|policy| policy.template.name.as_str()).collect()

@@ -106,13 +106,23 @@ fn what(Template { actions, except_actions, conditions, .. }: &Template, known: 
 }
 
 fn when(conditions: &Conditions, organization_zone: Tz) -> String {
-    let days = days(&conditions.weekdays);
-    let hours = conditions.hours.map(|hours| format!("{:02}:00–{:02}:00", hours.start(), hours.end()));
+    let Conditions {
+        environments: _,
+        labels: _,
+        weekdays,
+        hours,
+        timezone: _,
+        time_match,
+        require_reason: _,
+        unknown_trigger: _,
+    } = conditions;
+    let days = days(weekdays);
+    let hours = hours.map(|hours| format!("{:02}:00–{:02}:00", hours.start(), hours.end()));
     let when = match (days, hours) {
         (None, None) => return t!(policy.at_any_time).to_owned(),
         (Some(days), None) => days,
         (None, Some(hours)) => t!(policy.daily, hours),
-        (Some(days), Some(hours)) => match conditions.time_match {
+        (Some(days), Some(hours)) => match *time_match {
             TimeMatch::All => format!("{days} {hours}"),
             TimeMatch::Any => t!(policy.days_and_daily, days, hours),
         },

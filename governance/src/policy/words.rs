@@ -5,7 +5,7 @@
 
 use super::protects::every_action;
 use super::reminders::hours as in_hours;
-use super::{Approvers, Escalation, Hours, Quorum, Template, TimeMatch, UnknownTrigger};
+use super::{Approvers, Conditions, Escalation, Hours, Quorum, Template, TimeMatch, UnknownTrigger};
 use crate::action::Actions;
 use crate::letters::capital;
 use crate::names::sort_key;
@@ -54,14 +54,24 @@ pub fn words(template: &Template, roster: &Roster, known: &Actions) -> Vec<Field
     let approvers =
         approvers.as_ref().map_or_else(|| t!(policy.approvers_open).to_owned(), |named| by(named, quorum, roster));
     let different = (quorum.min_distinct_teams > 0).then(|| quorum.min_distinct_teams.to_string());
-    let both = if conditions.time_match == TimeMatch::Any { t!(policy.match_either) } else { t!(policy.match_both) };
-    let unknown = match conditions.unknown_trigger {
+    let Conditions {
+        environments,
+        labels,
+        weekdays,
+        hours: hour_range,
+        timezone,
+        time_match,
+        require_reason,
+        unknown_trigger,
+    } = conditions;
+    let both = if *time_match == TimeMatch::Any { t!(policy.match_either) } else { t!(policy.match_both) };
+    let unknown = match unknown_trigger {
         Some(UnknownTrigger::Block) => t!(policy.unknown_starter_blocked),
         Some(UnknownTrigger::BlockUnproved) => t!(policy.unknown_starter_blocked_unproved),
         Some(UnknownTrigger::Allow) => t!(policy.unknown_starter_allowed),
         None => t!(policy.unknown_starter_default),
     };
-    let zone = conditions.timezone.map_or(t!(policy.zone_of_organization), |zone| zone.name());
+    let zone = timezone.map_or(t!(policy.zone_of_organization), |zone| zone.name());
     let reminder = reminders.as_ref().and_then(|reminders| reminders.remind_after);
     let escalation = reminders.as_ref().and_then(|reminders| reminders.escalation);
     let escalation = escalation.map(|Escalation { after, to }| {
@@ -91,13 +101,13 @@ pub fn words(template: &Template, roster: &Roster, known: &Actions) -> Vec<Field
             if *require_step_up { t!(policy.confirm_required) } else { t!(policy.no) }.to_owned(),
         ),
         (t!(policy.field_delegates), yes_no(*allow_delegates)),
-        (t!(policy.field_environments), list(conditions.environments.iter().map(String::as_str), t!(policy.any))),
-        (t!(policy.field_labels), list(conditions.labels.texts().iter().map(String::as_str), t!(policy.any))),
-        (t!(policy.field_weekdays), list(conditions.weekdays.iter().map(|day| day.title()), t!(policy.any))),
-        (t!(policy.field_hours), conditions.hours.map_or_else(|| t!(policy.any).to_owned(), hours)),
+        (t!(policy.field_environments), list(environments.iter().map(String::as_str), t!(policy.any))),
+        (t!(policy.field_labels), list(labels.texts().iter().map(String::as_str), t!(policy.any))),
+        (t!(policy.field_weekdays), list(weekdays.iter().map(|day| day.title()), t!(policy.any))),
+        (t!(policy.field_hours), hour_range.map_or_else(|| t!(policy.any).to_owned(), hours)),
         (t!(policy.field_zone), zone.to_owned()),
         (t!(policy.field_time_match), both.to_owned()),
-        (t!(policy.field_reason_required), yes_no(conditions.require_reason)),
+        (t!(policy.field_reason_required), yes_no(*require_reason)),
         (t!(policy.field_unknown_starter), unknown.to_owned()),
         (
             t!(policy.field_reminder),

@@ -73,6 +73,22 @@ impl Format {
             Self::Slack => "slack",
         }
     }
+
+    /// Whether the body is a chat message, as opposed to a CloudEvent.
+    pub const fn is_chat(self) -> bool {
+        match self {
+            Self::Standard => false,
+            Self::Slack => true,
+        }
+    }
+
+    /// Whether deliveries are signed with a secret. Otherwise the URL is the secret, and is masked.
+    pub const fn is_signed(self) -> bool {
+        match self {
+            Self::Standard => true,
+            Self::Slack => false,
+        }
+    }
 }
 
 impl std::str::FromStr for Format {

@@ -48,7 +48,7 @@ impl Sender {
         let id = outgoing.id.to_string();
         let message = Message { id: &id, at, body: outgoing.body.as_bytes() };
         let mut request = request.header(CONTENT_TYPE, media_type(outgoing.format));
-        if outgoing.format == Format::Standard {
+        if outgoing.format.is_signed() {
             for (name, value) in message.headers(outgoing.secrets) {
                 request = request.header(name, value);
             }

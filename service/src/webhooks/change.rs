@@ -7,7 +7,6 @@ use crate::{Caller, Error, System};
 use governance::FieldErrors;
 use governance::event::Happening;
 use governance::ids::WebhookId;
-use messages::outgoing::Format;
 use messages::webhooks::{WebhookBody, WebhookView};
 
 /// Updates a webhook. Its format can't change. Disabling a webhook cancels its waiting deliveries. If the URL changes,
@@ -73,7 +72,7 @@ fn with_kept_fields(webhook: &Webhook, body: &WebhookBody) -> Result<WebhookBody
         return Err(FieldErrors::one("format", t!(webhooks.format_fixed)));
     }
     let shown = [String::new(), webhook.shown_url()];
-    let keeps = webhook.format == Format::Slack && shown.iter().any(|shown| shown == body.url.trim());
+    let keeps = !webhook.format.is_signed() && shown.iter().any(|shown| shown == body.url.trim());
     let url = if keeps { webhook.url.clone() } else { body.url.clone() };
     Ok(WebhookBody { format: Some(webhook.format), url, ..body.clone() })
 }

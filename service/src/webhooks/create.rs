@@ -7,7 +7,6 @@ use crate::store::webhooks::Webhook;
 use crate::store::{events, idempotency, webhooks};
 use crate::{Caller, Error, Idempotency, System};
 use governance::event::Happening;
-use messages::outgoing::Format;
 use messages::webhooks::{WebhookBody, WebhookCreated};
 
 /// Creates a webhook, and returns its secret this one time. A Slack webhook returns none, because its URL is the
@@ -50,7 +49,7 @@ pub async fn create(
             Happening::WebhookCreated { host: settings.endpoint.host().to_owned(), events: webhook.events.patterns() };
         events::tell(&tx, system, caller, about(&webhook), happening).await?;
         idempotency::remember(&tx, caller, key, webhook.id.0, system.now()).await?;
-        let secret = (webhook.format == Format::Standard).then(|| webhook.secrets.current.reveal().to_string());
+        let secret = webhook.format.is_signed().then(|| webhook.secrets.current.reveal().to_string());
         let webhook = view(&tx, system, webhook).await?;
         tx.commit().await?;
         Ok(WebhookCreated { webhook, secret })

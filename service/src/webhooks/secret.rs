@@ -5,7 +5,6 @@ use crate::store::{events, webhooks};
 use crate::{Caller, Error, System};
 use governance::event::Happening;
 use governance::ids::WebhookId;
-use messages::outgoing::Format;
 use messages::webhooks::{RotateBody, SecretRotated};
 
 /// Rotates the secret. For a while, deliveries are signed with both secrets, so that the receiver can switch without
@@ -19,7 +18,7 @@ pub async fn rotate(
 ) -> Result<SecretRotated, Error> {
     let tx = writing(system, caller).await?;
     let mut webhook = webhooks::lock(&tx, caller.organization, id).await?;
-    if webhook.format == Format::Slack {
+    if !webhook.format.is_signed() {
         let says = t!(webhooks.slack_has_no_secret);
         return Err(Error::Conflict(says.to_owned()));
     }

@@ -7,7 +7,7 @@ use crate::store::{Tx, facts, log};
 use governance::Timestamp;
 use governance::ids::{EventId, OrganizationId};
 use governance::wire::Ref;
-use messages::outgoing::{Format, TEST_TYPE, event_type};
+use messages::outgoing::{TEST_TYPE, event_type};
 use messages::webhooks::{DeliveredEvent, DeliveryState, DeliveryView, WebhookView};
 
 /// Builds the views of these webhooks, which must belong to one organization.
@@ -26,8 +26,8 @@ pub(super) async fn webhooks(
         format: webhook.format,
         name: webhook.name,
         events: webhook.events.patterns(),
-        cdevents: (webhook.format == Format::Standard).then_some(webhook.cdevents),
-        chat: (webhook.format == Format::Slack).then_some(webhook.chat),
+        cdevents: (!webhook.format.is_chat()).then_some(webhook.cdevents),
+        chat: webhook.format.is_chat().then_some(webhook.chat),
         enabled: webhook.enabled,
         disabled_because: webhook.disabled_because,
         created_at: webhook.created_at,

@@ -25,7 +25,7 @@ pub fn WebhookFields(
     let everything = Choice::new("*", t!(webhooks.all_events)).hint(t!(webhooks.all_events_hint));
     let branches = nouns().into_iter().map(branch).collect();
     let (name, url) = (form.value("name", &stored.name), form.value("url", &stored.url));
-    let slack = stored.format == Some(Format::Slack);
+    let slack = stored.format.is_some_and(Format::is_chat);
     let (hint, placeholder) = if slack { SLACK_ADDRESS } else { ADDRESS };
     let hint = match &keeps {
         Some(kept) => t!(webhooks.url_hint_kept, url = kept),

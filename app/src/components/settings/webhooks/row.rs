@@ -1,7 +1,6 @@
 //! A row of the webhook list.
 
 use leptos::prelude::*;
-use messages::outgoing::Format;
 use messages::webhooks::WebhookView;
 use words::view;
 
@@ -30,7 +29,7 @@ pub fn WebhookRow(webhook: WebhookView, moment: Moment) -> impl IntoView {
     let because = because.map(|says| view! { <p class="text-sm text-muted">{says}</p> });
     let backlog = backlog(&webhook).map(|says| view! { <p class="text-sm text-muted">{says}</p> });
     let host = host_of(&webhook.url);
-    let host = if webhook.format == Format::Slack { t!(webhooks.slack_host, host) } else { host };
+    let host = if !webhook.format.is_signed() { t!(webhooks.slack_host, host) } else { host };
     let (name, events) = (webhook.name.clone(), events_in_words(&webhook.events));
     view! {
         <Row>

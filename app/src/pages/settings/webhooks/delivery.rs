@@ -3,7 +3,6 @@
 use governance::Permission;
 use governance::ids::{DeliveryId, WebhookId};
 use leptos::prelude::*;
-use messages::outgoing::Format;
 use messages::webhooks::{DeliveryDetail, DeliveryState, DeliveryView, WebhookView};
 use service::webhooks;
 use words::view;
@@ -42,7 +41,7 @@ fn body(viewer: Viewer, webhook: WebhookView, detail: DeliveryDetail) -> impl In
     let badges = view! {
         <span id="delivery-state" data-live=""><DeliveryBadge state=delivery.state failed large=true /></span>
     };
-    let slack = webhook.format == Format::Slack;
+    let slack = webhook.format.is_chat();
     let again = look_again([delivery.next_attempt_at], moment.now);
     view! {
         <SettingsFrame

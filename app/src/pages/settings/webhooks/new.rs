@@ -29,8 +29,8 @@ pub fn NewWebhookPage() -> impl IntoView {
             events: events.unwrap_or_default(),
             enabled: true,
             // New webhooks default to the upcoming CDEvents version, since they have no existing receivers to break.
-            cdevents: (format == Format::Standard).then_some(CdEventsVersion::V06),
-            chat: (format == Format::Slack).then_some(Chat::Auto),
+            cdevents: (!format.is_chat()).then_some(CdEventsVersion::V06),
+            chat: format.is_chat().then_some(Chat::Auto),
         };
         let (title, description) = match format {
             Format::Standard => (t!(webhooks.new), t!(webhooks.new_description)),

@@ -4,7 +4,6 @@ use governance::Permission;
 use governance::ids::WebhookId;
 use governance::wire::Page;
 use leptos::prelude::*;
-use messages::outgoing::Format;
 use messages::webhooks::{DeliveryState, DeliveryView, WebhookBody, WebhookView};
 use service::page::Seek;
 use service::webhooks;
@@ -77,7 +76,7 @@ fn body(data: WebhookPageData) -> impl IntoView {
             </div>
             <Deliveries webhook=webhook.clone() deliveries state after moment />
             <EditWebhook webhook=webhook.clone() />
-            {(webhook.format == Format::Standard).then(|| view! { <SecretCard webhook=webhook.clone() moment /> })}
+            {webhook.format.is_signed().then(|| view! { <SecretCard webhook=webhook.clone() moment /> })}
             <Destructive
                 id="delete"
                 title=t!(webhooks.delete)
@@ -96,8 +95,8 @@ fn EditWebhook(webhook: WebhookView) -> impl IntoView {
     let id = webhook.id.to_string();
     let format = webhook.format;
     // A Slack webhook's URL is a secret, so its redacted form appears only as a hint. An empty field keeps the URL.
-    let url = if format == Format::Slack { String::new() } else { webhook.url.clone() };
-    let keeps = (format == Format::Slack).then_some(webhook.url);
+    let url = if format.is_signed() { webhook.url.clone() } else { String::new() };
+    let keeps = (!format.is_signed()).then_some(webhook.url);
     let stored = WebhookBody {
         name: webhook.name,
         format: Some(format),
